@@ -75,7 +75,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 		c.Close()
 	}
 	report := l.recorder.Report(l.cfg.OpsPerSecond, start, elapsed)
-	report.Pacing.Saturated, report.Pacing.Blocked, report.Pacing.Backlog = l.opsDelayedBySaturation, l.senderWaitTime, backlog
+	report.Pacing.OpsDelayedBySaturation, report.Pacing.SenderWaitTime, report.Pacing.InFlightAtEnd = l.opsDelayedBySaturation, l.senderWaitTime, backlog
 	return &Result{
 		Config: l.cfg, StartedAt: start, Elapsed: elapsed, GeneratorCPUTime: cpuTime() - before, Machine: ThisMachine(),
 		Report: report, Lag: l.lagSampler.buildReport(), CounterTally: l.recorder.Tally(),
@@ -148,9 +148,9 @@ func (l *Load) sendAndRecord(o scheduledOp) measure.Outcome {
 	if l.cfg.SendMinVersionVector {
 		request.MinVector = session.minVectorHeader()
 	}
-	s := measure.Sample{Op: o.op, Target: o.targetIndex, Due: o.scheduledAt, Sent: time.Now()}
+	s := measure.Sample{Op: o.op, TargetIndex: o.targetIndex, ScheduledAt: o.scheduledAt, SentAt: time.Now()}
 	s.Response, s.Err = l.sendWithRetries(o, body)
-	s.Done = time.Now()
+	s.CompletedAt = time.Now()
 	if l.cfg.SendMinVersionVector && s.Err == nil {
 		session.observeResponse(body.Bytes())
 	}

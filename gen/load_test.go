@@ -109,21 +109,21 @@ func TestLoad_CountsOutcomes(t *testing.T) {
 	if total.Count != 1000 || r.requests != 1000 {
 		t.Errorf("sent %d, the server saw %d, want 1000 each", total.Count, r.requests)
 	}
-	if int(total.UnknownOutcome) != r.cut || int(total.Unavailable) != r.refused || total.Refused != 0 {
+	if int(total.UnknownOutcomeCount) != r.cut || int(total.UnavailableCount) != r.refused || total.RefusedCount != 0 {
 		t.Errorf("got %d with unknown outcome, %d unavailable, %d refused; the server cut %d, responded 503 to %d",
-			total.UnknownOutcome, total.Unavailable, total.Refused, r.cut, r.refused)
+			total.UnknownOutcomeCount, total.UnavailableCount, total.RefusedCount, r.cut, r.refused)
 	}
-	if got := int(result.CounterTally.UnknownOutcome); got != r.cut {
+	if got := int(result.CounterTally.UnknownOutcomeWrites); got != r.cut {
 		t.Errorf("the tally has %d with unknown outcome, want %d", got, r.cut)
 	}
 	for key, value := range r.applied {
-		if low, high := result.CounterTally.Counters[key].Interval(); value < low || value > high {
+		if low, high := result.CounterTally.Counters[key].ExpectedRange(); value < low || value > high {
 			t.Errorf("%s: the server has %d, the tally says %d to %d", key, value, low, high)
 		}
 	}
 	served := uint64(0)
 	for _, p := range result.Report.Targets {
-		served += p.ServedBy["us"]
+		served += p.ResponsesByRegion["us"]
 	}
 	if want := uint64(r.requests - r.cut); served != want {
 		t.Errorf("served by us: got %d responses, want %d", served, want)
@@ -136,25 +136,25 @@ func TestLoad_RepeatsWhatIsUnknown(t *testing.T) {
 	cfg := counters(t, 500, time.Second, r.URL)
 	cfg.RetryWindow = time.Minute
 	result := newLoad(t, cfg).Run(t.Context())
-	if r.cut == 0 || result.CounterTally.UnknownOutcome != 0 {
-		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.CounterTally.UnknownOutcome)
+	if r.cut == 0 || result.CounterTally.UnknownOutcomeWrites != 0 {
+		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.CounterTally.UnknownOutcomeWrites)
 	}
 	for key, value := range r.applied {
-		if low, high := result.CounterTally.Counters[key].Interval(); low != value || high != value {
+		if low, high := result.CounterTally.Counters[key].ExpectedRange(); low != value || high != value {
 			t.Errorf("%s: the server has %d, the tally says %d to %d", key, value, low, high)
 		}
 	}
 }
 
 func TestLoad_SameSeedSameWrites(t *testing.T) {
-	var sums [2]measure.Counter
+	var sums [2]measure.CounterSums
 	for i, rate := range []float64{500, 2000} {
 		server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 		cfg := counters(t, rate, time.Duration(500/rate*float64(time.Second)), server.URL)
 		sums[i] = newLoad(t, cfg).Run(t.Context()).CounterTally.Sum()
 		server.Close()
 	}
-	if sums[0] != sums[1] || sums[0].Incr == 0 {
+	if sums[0] != sums[1] || sums[0].AckedIncrements == 0 {
 		t.Errorf("500 operations at 500/s and at 2000/s: got %+v and %+v, want the same", sums[0], sums[1])
 	}
 }
@@ -169,16 +169,16 @@ func TestLoad_SaturationIsReported(t *testing.T) {
 	cfg.MaxInFlight = 10
 	time.AfterFunc(500*time.Millisecond, func() { close(release) })
 	report := newLoad(t, cfg).Run(t.Context()).Report
-	if report.Total.OK != 200 {
-		t.Errorf("got %d ok, want 200", report.Total.OK)
+	if report.Total.SuccessCount != 200 {
+		t.Errorf("got %d ok, want 200", report.Total.SuccessCount)
 	}
-	if report.Pacing.Saturated == 0 || !report.GeneratorSaturated() {
+	if report.Pacing.OpsDelayedBySaturation == 0 || !report.GeneratorSaturated() {
 		t.Errorf("got pacing %+v, want it saturated", report.Pacing)
 	}
 	if p50 := report.Total.P50; p50 < time.Millisecond || report.Total.P95 < 400*time.Millisecond {
 		t.Errorf("got p50 %v, p95 %v: the stall is missing from the latencies", p50, report.Total.P95)
 	}
-	if gap := report.Targets[0].LongestGap.Length; gap < 400*time.Millisecond {
+	if gap := report.Targets[0].LongestOutage.Length; gap < 400*time.Millisecond {
 		t.Errorf("longest gap: got %v, want about 500ms", gap)
 	}
 }
@@ -188,7 +188,7 @@ func TestLoad_CancelledRunReports(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { cancel() }))
 	defer server.Close()
 	result := newLoad(t, counters(t, 100, time.Hour, server.URL)).Run(ctx)
-	if n := result.Report.Total.OK; n == 0 || n > 1000 {
+	if n := result.Report.Total.SuccessCount; n == 0 || n > 1000 {
 		t.Errorf("got %d operations completed, want a few", n)
 	}
 }
@@ -205,7 +205,7 @@ func TestResult_FileHoldsTheTally(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := read.CounterTally
-	if got.Sum() != result.CounterTally.Sum() || len(got.Counters) != len(result.CounterTally.Counters) || got.UnknownOutcome != result.CounterTally.UnknownOutcome {
+	if got.Sum() != result.CounterTally.Sum() || len(got.Counters) != len(result.CounterTally.Counters) || got.UnknownOutcomeWrites != result.CounterTally.UnknownOutcomeWrites {
 		t.Errorf("read %+v of %d counters, wrote %+v of %d", got.Sum(), len(got.Counters), result.CounterTally.Sum(), len(result.CounterTally.Counters))
 	}
 }

@@ -14,7 +14,7 @@ func (l *Load) showProgress(ctx context.Context, start time.Time) {
 	defer bar.End()
 	RunEvery(ctx, 500*time.Millisecond, func() {
 		p := l.recorder.Progress()
-		bar.Update(int(p.Done), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
-			float64(p.Done)/time.Since(start).Seconds(), p.Errors, p.P99.Seconds()*1000))
+		bar.Update(int(p.CompletedOps), fmt.Sprintf("%.0f/s, %d errors, p99 %.1f ms",
+			float64(p.CompletedOps)/time.Since(start).Seconds(), p.FailedOps, p.P99.Seconds()*1000))
 	})
 }

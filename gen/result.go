@@ -13,14 +13,14 @@ import (
 
 // Result holds the configuration and all measurements of a run. It is saved as JSON.
 type Result struct {
-	Config           Config          `json:"config"`
-	StartedAt        time.Time       `json:"started"`
-	Elapsed          time.Duration   `json:"elapsed_ns"`
-	GeneratorCPUTime time.Duration   `json:"cpu_ns"` // CPU time used by the generator itself
-	Machine          Machine         `json:"machine"`
-	Report           *measure.Report `json:"report"`
-	Lag              *LagReport      `json:"lag"`
-	CounterTally     *measure.Tally  `json:"tally"`
+	Config           Config                `json:"config"`
+	StartedAt        time.Time             `json:"started"`
+	Elapsed          time.Duration         `json:"elapsed_ns"`
+	GeneratorCPUTime time.Duration         `json:"cpu_ns"` // CPU time used by the generator itself
+	Machine          Machine               `json:"machine"`
+	Report           *measure.Report       `json:"report"`
+	Lag              *LagReport            `json:"lag"`
+	CounterTally     *measure.CounterTally `json:"tally"`
 }
 
 // Print writes the result in human-readable form.
@@ -29,7 +29,7 @@ func (r *Result) Print(out io.Writer) {
 	r.Lag.Print(out)
 	fmt.Fprintf(out, "generator: %.1f µs of CPU per operation\n", r.CPUPerOperation().Seconds()*1e6)
 	t := r.CounterTally
-	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.Acknowledged, t.UnknownOutcome)
+	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.AcknowledgedWrites, t.UnknownOutcomeWrites)
 }
 
 // CPUPerOperation returns the generator's mean CPU time per operation.

@@ -31,7 +31,7 @@ import (
 
 // Config holds the expected counter values and the regions to check.
 type Config struct {
-	Tally              *measure.Tally
+	Tally              *measure.CounterTally
 	Regions            []gen.Endpoint // regions to read directly, not through a router
 	ConvergenceTimeout time.Duration  // how long to keep rereading counters with unexpected values; 0 reads them once
 	Concurrency        int            // maximum number of counters read concurrently; defaults to 16
@@ -91,7 +91,7 @@ func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, ke
 	for i, key := range keys {
 		group.Go(func() error {
 			counters[i].Key = key
-			counters[i].ExpectedMin, counters[i].ExpectedMax = cfg.Tally.Counters[key].Interval()
+			counters[i].ExpectedMin, counters[i].ExpectedMax = cfg.Tally.Counters[key].ExpectedRange()
 			for n, c := range clients {
 				if ctx.Err() != nil {
 					return ctx.Err()

@@ -77,7 +77,7 @@ func (w *world) add(key string, by int64) {
 }
 
 // load drives a real run against the world and returns its tally.
-func (w *world) load(t *testing.T) *measure.Tally {
+func (w *world) load(t *testing.T) *measure.CounterTally {
 	t.Helper()
 	mix, err := workload.ParseMix("counter=1")
 	if err != nil {
@@ -93,7 +93,7 @@ func (w *world) load(t *testing.T) *measure.Tally {
 	return l.Run(t.Context()).CounterTally
 }
 
-func (w *world) check(t *testing.T, sums *measure.Tally, wait time.Duration) *Report {
+func (w *world) check(t *testing.T, sums *measure.CounterTally, wait time.Duration) *Report {
 	t.Helper()
 	report, err := Run(t.Context(), Config{Tally: sums, Regions: w.regions, ConvergenceTimeout: wait, Concurrency: 16})
 	if err != nil {

@@ -12,11 +12,11 @@ import (
 
 // Report is the result of comparing the counters in all regions with their expected values.
 type Report struct {
-	Tally           *measure.Tally  `json:"-"`
-	RegionCount     int             `json:"regions"`
-	CheckedCounters int             `json:"checked"` // number of counters checked
-	WrongCounters   []CounterResult `json:"wrong"`   // counters that are out of range, unreadable or different between regions, sorted by key
-	Elapsed         time.Duration   `json:"took_ns"`
+	Tally           *measure.CounterTally `json:"-"`
+	RegionCount     int                   `json:"regions"`
+	CheckedCounters int                   `json:"checked"` // number of counters checked
+	WrongCounters   []CounterResult       `json:"wrong"`   // counters that are out of range, unreadable or different between regions, sorted by key
+	Elapsed         time.Duration         `json:"took_ns"`
 }
 
 // CounterResult holds the expected range of one counter and its value in each region.
@@ -77,9 +77,9 @@ const maxPrintedCounters = 50
 // Print writes the report in human-readable form.
 func (r *Report) Print(out io.Writer) {
 	sum := r.Tally.Sum()
-	low, high := sum.Interval()
-	fmt.Fprintf(out, "acknowledged: %d counter writes, +%d -%d\n", r.Tally.Acknowledged, sum.Incr, sum.Decr)
-	fmt.Fprintf(out, "unknown:      %d counter writes, +%d -%d\n", r.Tally.UnknownOutcome, sum.UnknownIncrs, sum.UnknownDecrs)
+	low, high := sum.ExpectedRange()
+	fmt.Fprintf(out, "acknowledged: %d counter writes, +%d -%d\n", r.Tally.AcknowledgedWrites, sum.AckedIncrements, sum.AckedDecrements)
+	fmt.Fprintf(out, "unknown:      %d counter writes, +%d -%d\n", r.Tally.UnknownOutcomeWrites, sum.UnknownOutcomeIncrements, sum.UnknownOutcomeDecrements)
 	fmt.Fprintf(out, "checked:      %d counters in %d regions in %.1f s; their sum must lie in [%d, %d]\n",
 		r.CheckedCounters, r.RegionCount, r.Elapsed.Seconds(), low, high)
 	unreachable, rest := separateReadErrors(r.WrongCounters)

@@ -56,7 +56,7 @@ func (l *latencyHistograms) add(c *CompletedOp) {
 		h.SetTag(name)
 		l.current[name] = h
 	}
-	latency := min(max(c.Done.Sub(c.Due).Nanoseconds(), minLatency), maxLatency)
+	latency := min(max(c.CompletedAt.Sub(c.ScheduledAt).Nanoseconds(), minLatency), maxLatency)
 	_ = h.RecordValue(latency) // cannot fail: the latency was clamped to the histogram's range
 }
 

@@ -98,7 +98,7 @@ func (w *Writer) Record(c *CompletedOp) {
 func (w *Writer) appendToChunk(c *CompletedOp) (full []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.currentChunk = appendOpJSON(w.currentChunk, c, c.Sent.Sub(w.runStart).Nanoseconds(), c.Done.Sub(w.runStart).Nanoseconds())
+	w.currentChunk = appendOpJSON(w.currentChunk, c, c.SentAt.Sub(w.runStart).Nanoseconds(), c.CompletedAt.Sub(w.runStart).Nanoseconds())
 	w.operationCount++
 	w.latencies.add(c)
 	if len(w.currentChunk) < chunkBytes {

@@ -54,8 +54,8 @@ func newRun() run {
 
 // sample records an operation that was due at a time and completed after a while.
 func (r run) sample(op workload.Op, place int, due, latency time.Duration, status int, err error) {
-	s := Sample{Op: op, Target: place, Due: r.start.Add(due), Err: err}
-	s.Sent, s.Done = s.Due.Add(time.Millisecond), s.Due.Add(latency)
+	s := Sample{Op: op, TargetIndex: place, ScheduledAt: r.start.Add(due), Err: err}
+	s.SentAt, s.CompletedAt = s.ScheduledAt.Add(time.Millisecond), s.ScheduledAt.Add(latency)
 	if err == nil {
 		s.Response = client.Response{Status: status, ServedBy: "ap"}
 	}
@@ -101,7 +101,7 @@ func TestRecorder_PercentilesCoverOnlySuccesses(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", test.name, test.got, test.want)
 		}
 	}
-	if row.Count != 1001 || row.OK != 1000 || row.UnknownOutcome != 1 || row.PerSecond != 100 {
+	if row.Count != 1001 || row.SuccessCount != 1000 || row.UnknownOutcomeCount != 1 || row.SuccessesPerSecond != 100 {
 		t.Errorf("got %+v, want 1001 operations, 1000 ok at 100/s, 1 with unknown outcome", row)
 	}
 }
@@ -113,7 +113,7 @@ func TestRecorder_RowsPerClassAndDirection(t *testing.T) {
 	r.sample(workload.Op{Class: workload.Tags, Kind: workload.Add}, 0, 0, time.Millisecond, 503, nil)
 	var got []string
 	for _, row := range r.Report(1, r.start, time.Second).Rows {
-		got = append(got, fmt.Sprintf("%s %d/%d/%d/%d", row.Name, row.OK, row.Refused, row.Unavailable, row.UnknownOutcome))
+		got = append(got, fmt.Sprintf("%s %d/%d/%d/%d", row.Name, row.SuccessCount, row.RefusedCount, row.UnavailableCount, row.UnknownOutcomeCount))
 	}
 	if want := "counter 0/1/0/0, tags 0/0/1/0, tags read 1/0/0/0"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
@@ -130,14 +130,14 @@ func TestRecorder_LongestGapPerPlace(t *testing.T) {
 	r.sample(incr, 0, 3500*ms, 100*ms, 200, nil)
 	r.sample(incr, 1, 400*ms, 100*ms, 200, nil)
 	got := r.Report(1, r.start, 5*time.Second).Targets
-	if want := (Gap{2500 * ms, 1000 * ms}); got[0].LongestGap != want {
-		t.Errorf("us: got %+v, want %+v", got[0].LongestGap, want)
+	if want := (Outage{2500 * ms, 1000 * ms}); got[0].LongestOutage != want {
+		t.Errorf("us: got %+v, want %+v", got[0].LongestOutage, want)
 	}
-	if want := (Gap{4500 * ms, 500 * ms}); got[1].LongestGap != want { // until the end of the run
-		t.Errorf("eu: got %+v, want %+v", got[1].LongestGap, want)
+	if want := (Outage{4500 * ms, 500 * ms}); got[1].LongestOutage != want { // until the end of the run
+		t.Errorf("eu: got %+v, want %+v", got[1].LongestOutage, want)
 	}
-	if got[0].ServedBy["ap"] != 4 || got[1].ServedBy["ap"] != 1 {
-		t.Errorf("served by: got %v and %v, want ap 4 and ap 1", got[0].ServedBy, got[1].ServedBy)
+	if got[0].ResponsesByRegion["ap"] != 4 || got[1].ResponsesByRegion["ap"] != 1 {
+		t.Errorf("served by: got %v and %v, want ap 4 and ap 1", got[0].ResponsesByRegion, got[1].ResponsesByRegion)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestRecorder_TalliesCountersByOutcome(t *testing.T) {
 	r.sample(decr, 0, 0, 0, 0, io.EOF)
 	r.sample(incr, 0, 0, 0, 0, client.ErrNotSent)
 	r.sample(workload.Op{Class: workload.Counter, Kind: workload.Read, Key: "a"}, 0, 0, 0, 200, nil)
-	want := Counter{Incr: 2, Decr: 1, UnknownIncrs: 2, UnknownDecrs: 1}
+	want := CounterSums{AckedIncrements: 2, AckedDecrements: 1, UnknownOutcomeIncrements: 2, UnknownOutcomeDecrements: 1}
 	if got := r.Tally().Counters["a"]; got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
@@ -165,17 +165,17 @@ func TestReport_VerdictsAndText(t *testing.T) {
 		r.sample(incr, 0, 0, 3*time.Millisecond, 200, nil)
 	}
 	report := r.Report(100, r.start, time.Second)
-	if !report.SustainedRate() || report.GeneratorSaturated() {
-		t.Errorf("99 of 100: got held %v, saturated %v, want true and false", report.SustainedRate(), report.GeneratorSaturated())
+	if !report.WasRateSustained() || report.GeneratorSaturated() {
+		t.Errorf("99 of 100: got held %v, saturated %v, want true and false", report.WasRateSustained(), report.GeneratorSaturated())
 	}
-	report.Pacing.Backlog = 101
-	if report.SustainedRate() {
+	report.Pacing.InFlightAtEnd = 101
+	if report.WasRateSustained() {
 		t.Error("held with a backlog of more than a second's load")
 	}
 	report = r.Report(101, r.start, time.Second)
-	report.Pacing.Saturated = 7
-	if report.SustainedRate() || !report.GeneratorSaturated() {
-		t.Errorf("99 of 101: got held %v, saturated %v, want false and true", report.SustainedRate(), report.GeneratorSaturated())
+	report.Pacing.OpsDelayedBySaturation = 7
+	if report.WasRateSustained() || !report.GeneratorSaturated() {
+		t.Errorf("99 of 101: got held %v, saturated %v, want false and true", report.WasRateSustained(), report.GeneratorSaturated())
 	}
 	var out strings.Builder
 	report.Print(&out)

@@ -15,49 +15,49 @@ const maxLatency = 10 * time.Minute
 
 // Sample is one operation with its timing and response.
 type Sample struct {
-	Op              workload.Op
-	Target          int // index of the endpoint that received the request
-	Due, Sent, Done time.Time
-	Response        client.Response
-	Err             error
+	Op                               workload.Op
+	TargetIndex                      int // index of the endpoint that received the request
+	ScheduledAt, SentAt, CompletedAt time.Time
+	Response                         client.Response
+	Err                              error
 }
 
 // Recorder collects the samples of a run. It is safe for concurrent use.
 type Recorder struct {
-	mu       sync.Mutex
-	rows     map[rowKey]*row
-	writes   row
-	reads    row
-	all      row
-	lateness *hdrhistogram.Histogram // the generator's own delay from scheduled time to send time
-	targets  []*targetTracker
-	tally    *Tally
+	mu              sync.Mutex
+	statsByCategory map[opCategory]*opStats
+	writeStats      opStats
+	readStats       opStats
+	totalStats      opStats
+	sendDelays      *hdrhistogram.Histogram // the generator's own delay from scheduled time to send time
+	targets         []*availabilityTracker
+	counterTally    *CounterTally
 }
 
-type rowKey struct {
-	class     workload.Class
-	read      bool
-	multiLine bool // whether the operation is an atomic batch or a multi-record read; the class field is then unused
+type opCategory struct {
+	class         workload.Class
+	isRead        bool
+	isMultiRecord bool // whether the operation is an atomic batch or a multi-record read; the class field is then unused
 }
 
-// row accumulates the outcomes and latencies of one kind of operation.
-type row struct {
-	count   [numOutcomes]uint64
-	latency *hdrhistogram.Histogram // latencies of successful operations, in microseconds
+// opStats accumulates the outcomes and latencies of one kind of operation.
+type opStats struct {
+	countByOutcome [numOutcomes]uint64
+	latency        *hdrhistogram.Histogram // latencies of successful operations, in microseconds
 }
 
 // NewRecorder returns a Recorder for a run that begins at start and sends to the named targets.
 func NewRecorder(start time.Time, places []string) *Recorder {
 	r := &Recorder{
-		rows:     map[rowKey]*row{},
-		writes:   row{latency: newHistogram()},
-		reads:    row{latency: newHistogram()},
-		all:      row{latency: newHistogram()},
-		lateness: newHistogram(),
-		tally:    NewTally(),
+		statsByCategory: map[opCategory]*opStats{},
+		writeStats:      opStats{latency: newHistogram()},
+		readStats:       opStats{latency: newHistogram()},
+		totalStats:      opStats{latency: newHistogram()},
+		sendDelays:      newHistogram(),
+		counterTally:    NewCounterTally(),
 	}
 	for _, name := range places {
-		r.targets = append(r.targets, newTargetTracker(name, start))
+		r.targets = append(r.targets, newAvailabilityTracker(name, start))
 	}
 	return r
 }
@@ -67,36 +67,36 @@ func (r *Recorder) Record(s Sample) {
 	outcome := OutcomeOf(s.Op.Kind, s.Response.Status, s.Err)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	observe(r.lateness, s.Sent.Sub(s.Due))
-	latency := s.Done.Sub(s.Due)
-	r.all.add(outcome, latency)
-	r.readOrWriteRow(s.Op).add(outcome, latency)
-	r.row(s.Op).add(outcome, latency)
-	r.targets[s.Target].add(outcome, s.Response.ServedBy, s.Done)
-	r.updateTally(s.Op, outcome)
+	recordDuration(r.sendDelays, s.SentAt.Sub(s.ScheduledAt))
+	latency := s.CompletedAt.Sub(s.ScheduledAt)
+	r.totalStats.add(outcome, latency)
+	r.readOrWriteStats(s.Op).add(outcome, latency)
+	r.statsForOp(s.Op).add(outcome, latency)
+	r.targets[s.TargetIndex].add(outcome, s.Response.ServedBy, s.CompletedAt)
+	r.tallyCounterWrite(s.Op, outcome)
 }
 
-func (r *Recorder) readOrWriteRow(op workload.Op) *row {
+func (r *Recorder) readOrWriteStats(op workload.Op) *opStats {
 	if op.Kind == workload.Read {
-		return &r.reads
+		return &r.readStats
 	}
-	return &r.writes
+	return &r.writeStats
 }
 
-func (r *Recorder) row(op workload.Op) *row {
-	key := rowKey{class: op.Class, read: op.Kind == workload.Read}
+func (r *Recorder) statsForOp(op workload.Op) *opStats {
+	key := opCategory{class: op.Class, isRead: op.Kind == workload.Read}
 	if op.Lines != nil {
-		key = rowKey{read: key.read, multiLine: true}
+		key = opCategory{isRead: key.isRead, isMultiRecord: true}
 	}
-	if r.rows[key] == nil {
-		r.rows[key] = &row{latency: newHistogram()}
+	if r.statsByCategory[key] == nil {
+		r.statsByCategory[key] = &opStats{latency: newHistogram()}
 	}
-	return r.rows[key]
+	return r.statsByCategory[key]
 }
 
-// updateTally adds an increment or decrement to the per-counter sums that predict the counters' final values (I9). It
+// tallyCounterWrite adds an increment or decrement to the per-counter sums that predict the counters' final values (I9). It
 // ignores other operations.
-func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
+func (r *Recorder) tallyCounterWrite(op workload.Op, outcome Outcome) {
 	by := op.Amount
 	switch {
 	case op.Deletable: // skip counters that may be deleted: their final value is not the sum of their writes
@@ -108,39 +108,39 @@ func (r *Recorder) updateTally(op workload.Op, outcome Outcome) {
 	}
 	switch outcome {
 	case OK:
-		r.tally.AddAcknowledged(op.Key, by)
+		r.counterTally.AddAcknowledged(op.Key, by)
 	case Unknown:
-		r.tally.AddUnknown(op.Key, by)
+		r.counterTally.AddUnknownOutcome(op.Key, by)
 	}
 }
 
 // Tally returns the sums of the counter writes. It must not be called before the last call of Record has returned.
-func (r *Recorder) Tally() *Tally { return r.tally }
+func (r *Recorder) Tally() *CounterTally { return r.counterTally }
 
 // Progress holds the running totals of a run.
 type Progress struct {
-	Done, Errors uint64
-	P99          time.Duration
+	CompletedOps, FailedOps uint64
+	P99                     time.Duration
 }
 
 // Progress returns the totals of the run so far.
 func (r *Recorder) Progress() Progress {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	done := r.all.total()
-	return Progress{Done: done, Errors: done - r.all.count[OK], P99: quantile(r.all.latency, 99)}
+	done := r.totalStats.totalCount()
+	return Progress{CompletedOps: done, FailedOps: done - r.totalStats.countByOutcome[OK], P99: quantile(r.totalStats.latency, 99)}
 }
 
-func (w *row) add(outcome Outcome, latency time.Duration) {
-	w.count[outcome]++
+func (w *opStats) add(outcome Outcome, latency time.Duration) {
+	w.countByOutcome[outcome]++
 	if outcome == OK {
-		observe(w.latency, latency)
+		recordDuration(w.latency, latency)
 	}
 }
 
-func (w *row) total() uint64 {
+func (w *opStats) totalCount() uint64 {
 	sum := uint64(0)
-	for _, n := range w.count {
+	for _, n := range w.countByOutcome {
 		sum += n
 	}
 	return sum
@@ -150,7 +150,7 @@ func newHistogram() *hdrhistogram.Histogram {
 	return hdrhistogram.New(1, maxLatency.Microseconds(), 3)
 }
 
-func observe(h *hdrhistogram.Histogram, d time.Duration) {
+func recordDuration(h *hdrhistogram.Histogram, d time.Duration) {
 	d = min(max(d, time.Microsecond), maxLatency)
 	_ = h.RecordValue(d.Microseconds()) // cannot fail: the duration was clamped to the histogram's range
 }

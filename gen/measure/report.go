@@ -12,44 +12,44 @@ import (
 type Report struct {
 	OfferedRate float64       `json:"offered"` // requested operations per second
 	Elapsed     time.Duration `json:"elapsed_ns"`
-	Rows        []Row         `json:"rows"`   // statistics per data class, with separate rows for writes and reads
-	Writes      Row           `json:"writes"` // combined statistics of the writes to all data classes
-	Reads       Row           `json:"reads"`
-	Total       Row           `json:"total"`
+	Rows        []LatencyRow  `json:"rows"`   // statistics per data class, with separate rows for writes and reads
+	Writes      LatencyRow    `json:"writes"` // combined statistics of the writes to all data classes
+	Reads       LatencyRow    `json:"reads"`
+	Total       LatencyRow    `json:"total"`
 	Targets     []TargetStats `json:"places"`
-	Pacing      Pacing        `json:"pacing"`
+	Pacing      PacingStats   `json:"pacing"`
 }
 
-// Row is one line of the latency table.
-type Row struct {
-	Name           string        `json:"name"`
-	Count          uint64        `json:"count"`
-	PerSecond      float64       `json:"per_second"` // successful operations per second
-	OK             uint64        `json:"ok"`
-	Refused        uint64        `json:"refused"`
-	Unavailable    uint64        `json:"unavailable"`
-	UnknownOutcome uint64        `json:"unanswered"`
-	P50            time.Duration `json:"p50_ns"`
-	P95            time.Duration `json:"p95_ns"`
-	P99            time.Duration `json:"p99_ns"`
-	P999           time.Duration `json:"p99_9_ns"`
-	Max            time.Duration `json:"max_ns"`
+// LatencyRow is one line of the latency table.
+type LatencyRow struct {
+	Name                string        `json:"name"`
+	Count               uint64        `json:"count"`
+	SuccessesPerSecond  float64       `json:"per_second"` // successful operations per second
+	SuccessCount        uint64        `json:"ok"`
+	RefusedCount        uint64        `json:"refused"`
+	UnavailableCount    uint64        `json:"unavailable"`
+	UnknownOutcomeCount uint64        `json:"unanswered"`
+	P50                 time.Duration `json:"p50_ns"`
+	P95                 time.Duration `json:"p95_ns"`
+	P99                 time.Duration `json:"p99_ns"`
+	P999                time.Duration `json:"p99_9_ns"`
+	Max                 time.Duration `json:"max_ns"`
 }
 
 // TargetStats says which regions served the requests to one target, and the longest time without a successful response.
 type TargetStats struct {
-	Name       string            `json:"name"`
-	ServedBy   map[string]uint64 `json:"served_by"`
-	LongestGap Gap               `json:"longest_gap"`
+	Name              string            `json:"name"`
+	ResponsesByRegion map[string]uint64 `json:"served_by"`
+	LongestOutage     Outage            `json:"longest_gap"`
 }
 
-// Pacing describes how closely the generator kept to its schedule.
-type Pacing struct {
-	LateP99   time.Duration `json:"late_p99_ns"` // p99 delay from scheduled time to send time
-	LateMax   time.Duration `json:"late_max_ns"`
-	Saturated uint64        `json:"saturated"`  // operations delayed by the limit on requests in flight
-	Blocked   time.Duration `json:"blocked_ns"` // total time spent waiting at the limit on requests in flight
-	Backlog   int           `json:"backlog"`    // number of operations still awaiting a response when the generator stopped sending
+// PacingStats describes how closely the generator kept to its schedule.
+type PacingStats struct {
+	SendDelayP99           time.Duration `json:"late_p99_ns"` // p99 delay from scheduled time to send time
+	SendDelayMax           time.Duration `json:"late_max_ns"`
+	OpsDelayedBySaturation uint64        `json:"saturated"`  // operations delayed by the limit on requests in flight
+	SenderWaitTime         time.Duration `json:"blocked_ns"` // total time spent waiting at the limit on requests in flight
+	InFlightAtEnd          int           `json:"backlog"`    // number of operations still awaiting a response when the generator stopped sending
 }
 
 // minSuccessFraction is the fraction of the offered load that must succeed for the rate to count as sustained.
@@ -59,18 +59,18 @@ const (
 	maxSendDelay       = 50 * time.Millisecond
 )
 
-// SustainedRate reports whether the service kept up with the offered rate. Nearly all operations must have succeeded,
+// WasRateSustained reports whether the service kept up with the offered rate. Nearly all operations must have succeeded,
 // and the generator must never have reached its limit on requests in flight. At most one second's worth of operations
 // may have been outstanding at the end, because late responses also count as successes.
-func (r *Report) SustainedRate() bool {
-	return r.Total.PerSecond >= minSuccessFraction*r.OfferedRate &&
-		r.Pacing.Saturated == 0 && float64(r.Pacing.Backlog) <= max(r.OfferedRate, 1)
+func (r *Report) WasRateSustained() bool {
+	return r.Total.SuccessesPerSecond >= minSuccessFraction*r.OfferedRate &&
+		r.Pacing.OpsDelayedBySaturation == 0 && float64(r.Pacing.InFlightAtEnd) <= max(r.OfferedRate, 1)
 }
 
 // GeneratorSaturated reports whether the generator, not the service, may be
 // what limited the run.
 func (r *Report) GeneratorSaturated() bool {
-	return r.Pacing.Saturated > 0 || r.Pacing.LateP99 > maxSendDelay
+	return r.Pacing.OpsDelayedBySaturation > 0 || r.Pacing.SendDelayP99 > maxSendDelay
 }
 
 // Report returns the statistics of a run, given its offered rate, start time and duration. Call it after the last call
@@ -80,56 +80,56 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 	defer r.mu.Unlock()
 	report := &Report{
 		OfferedRate: offered, Elapsed: elapsed,
-		Writes: r.writes.report("writes", elapsed), Reads: r.reads.report("reads", elapsed), Total: r.all.report("all", elapsed),
+		Writes: r.writeStats.summarize("writes", elapsed), Reads: r.readStats.summarize("reads", elapsed), Total: r.totalStats.summarize("all", elapsed),
 	}
-	for _, key := range rowKeys() {
-		if row := r.rows[key]; row != nil {
-			report.Rows = append(report.Rows, row.report(key.name(), elapsed))
+	for _, key := range allOpCategories() {
+		if row := r.statsByCategory[key]; row != nil {
+			report.Rows = append(report.Rows, row.summarize(key.name(), elapsed))
 		}
 	}
 	for _, p := range r.targets {
-		report.Targets = append(report.Targets, p.report(start.Add(elapsed)))
+		report.Targets = append(report.Targets, p.summarize(start.Add(elapsed)))
 	}
-	report.Pacing = Pacing{LateP99: quantile(r.lateness, 99), LateMax: largest(r.lateness)}
+	report.Pacing = PacingStats{SendDelayP99: quantile(r.sendDelays, 99), SendDelayMax: maxRecordedDuration(r.sendDelays)}
 	return report
 }
 
-// rowKeys returns all operation categories, in the order of the rows of the latency table.
-func rowKeys() (keys []rowKey) {
+// allOpCategories returns all operation categories, in the order of the rows of the latency table.
+func allOpCategories() (keys []opCategory) {
 	for _, class := range workload.Classes() {
-		keys = append(keys, rowKey{class: class}, rowKey{class: class, read: true})
+		keys = append(keys, opCategory{class: class}, opCategory{class: class, isRead: true})
 	}
-	return append(keys, rowKey{multiLine: true}, rowKey{multiLine: true, read: true})
+	return append(keys, opCategory{isMultiRecord: true}, opCategory{isMultiRecord: true, isRead: true})
 }
 
-func (k rowKey) name() string {
+func (k opCategory) name() string {
 	name := k.class.String()
-	if k.multiLine {
+	if k.isMultiRecord {
 		name = workload.Batch.String()
 	}
-	if k.read {
+	if k.isRead {
 		return name + " read"
 	}
 	return name
 }
 
-func (w *row) report(name string, elapsed time.Duration) Row {
-	return Row{
-		Name:           name,
-		Count:          w.total(),
-		PerSecond:      float64(w.count[OK]) / max(elapsed, time.Nanosecond).Seconds(),
-		OK:             w.count[OK],
-		Refused:        w.count[Refused],
-		Unavailable:    w.count[Unavailable],
-		UnknownOutcome: w.count[Unknown],
-		P50:            quantile(w.latency, 50),
-		P95:            quantile(w.latency, 95),
-		P99:            quantile(w.latency, 99),
-		P999:           quantile(w.latency, 99.9),
-		Max:            largest(w.latency),
+func (w *opStats) summarize(name string, elapsed time.Duration) LatencyRow {
+	return LatencyRow{
+		Name:                name,
+		Count:               w.totalCount(),
+		SuccessesPerSecond:  float64(w.countByOutcome[OK]) / max(elapsed, time.Nanosecond).Seconds(),
+		SuccessCount:        w.countByOutcome[OK],
+		RefusedCount:        w.countByOutcome[Refused],
+		UnavailableCount:    w.countByOutcome[Unavailable],
+		UnknownOutcomeCount: w.countByOutcome[Unknown],
+		P50:                 quantile(w.latency, 50),
+		P95:                 quantile(w.latency, 95),
+		P99:                 quantile(w.latency, 99),
+		P999:                quantile(w.latency, 99.9),
+		Max:                 maxRecordedDuration(w.latency),
 	}
 }
 
-func largest(h *hdrhistogram.Histogram) time.Duration {
+func maxRecordedDuration(h *hdrhistogram.Histogram) time.Duration {
 	return time.Duration(h.Max()) * time.Microsecond
 }

@@ -5,45 +5,45 @@ import (
 	"time"
 )
 
-// targetTracker tracks the availability of one target endpoint, usually a router.
-type targetTracker struct {
-	name     string
-	start    time.Time
-	servedBy map[string]uint64 // number of responses from each region
-	lastOK   time.Time
-	gap      Gap
+// availabilityTracker tracks the availability of one target endpoint, usually a router.
+type availabilityTracker struct {
+	name              string
+	runStart          time.Time
+	responsesByRegion map[string]uint64 // number of responses from each region
+	lastSuccessAt     time.Time
+	longestOutage     Outage
 }
 
-// Gap is a period without a successful response.
-type Gap struct {
-	Length time.Duration `json:"length_ns"`
-	At     time.Duration `json:"at_ns"` // start of the outage, relative to the start of the run
+// Outage is a period without a successful response.
+type Outage struct {
+	Length      time.Duration `json:"length_ns"`
+	StartOffset time.Duration `json:"at_ns"` // start of the outage, relative to the start of the run
 }
 
-func newTargetTracker(name string, start time.Time) *targetTracker {
-	return &targetTracker{name: name, start: start, lastOK: start, servedBy: map[string]uint64{}}
+func newAvailabilityTracker(name string, start time.Time) *availabilityTracker {
+	return &availabilityTracker{name: name, runStart: start, lastSuccessAt: start, responsesByRegion: map[string]uint64{}}
 }
 
-func (p *targetTracker) add(outcome Outcome, servedBy string, done time.Time) {
+func (p *availabilityTracker) add(outcome Outcome, servedBy string, done time.Time) {
 	if servedBy != "" {
-		p.servedBy[servedBy]++
+		p.responsesByRegion[servedBy]++
 	}
-	if outcome != OK || done.Before(p.lastOK) {
+	if outcome != OK || done.Before(p.lastSuccessAt) {
 		return
 	}
-	p.gap = p.gapUntil(done)
-	p.lastOK = done
+	p.longestOutage = p.longestOutageUntil(done)
+	p.lastSuccessAt = done
 }
 
-// gapUntil returns the longest period without a successful response, including the period from the last success until
+// longestOutageUntil returns the longest period without a successful response, including the period from the last success until
 // time t.
-func (p *targetTracker) gapUntil(t time.Time) Gap {
-	if length := t.Sub(p.lastOK); length > p.gap.Length {
-		return Gap{Length: length, At: p.lastOK.Sub(p.start)}
+func (p *availabilityTracker) longestOutageUntil(t time.Time) Outage {
+	if length := t.Sub(p.lastSuccessAt); length > p.longestOutage.Length {
+		return Outage{Length: length, StartOffset: p.lastSuccessAt.Sub(p.runStart)}
 	}
-	return p.gap
+	return p.longestOutage
 }
 
-func (p *targetTracker) report(end time.Time) TargetStats {
-	return TargetStats{Name: p.name, ServedBy: maps.Clone(p.servedBy), LongestGap: p.gapUntil(end)}
+func (p *availabilityTracker) summarize(end time.Time) TargetStats {
+	return TargetStats{Name: p.name, ResponsesByRegion: maps.Clone(p.responsesByRegion), LongestOutage: p.longestOutageUntil(end)}
 }

@@ -67,9 +67,9 @@ func claimLoad(r *report.Record, steps []*step) {
 	var late time.Duration
 	share, visible := 1.0, 0.0
 	for _, s := range steps {
-		r.Writes += s.Load.Writes.OK
-		failed, all = failed+s.Load.Total.Count-s.Load.Total.OK, all+s.Load.Total.Count
-		share = min(share, (float64(s.Load.Writes.OK)+float64(s.Playback.Events))/(s.Rate*s.Duration.Seconds()))
+		r.Writes += s.Load.Writes.SuccessCount
+		failed, all = failed+s.Load.Total.Count-s.Load.Total.SuccessCount, all+s.Load.Total.Count
+		share = min(share, (float64(s.Load.Writes.SuccessCount)+float64(s.Playback.Events))/(s.Rate*s.Duration.Seconds()))
 		late, visible = max(late, s.Playback.DelayP99), max(visible, s.Metrics.VisibilityP99)
 	}
 	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
@@ -129,7 +129,7 @@ func throughputTable(cases [][]*step) report.Table {
 		return column{name, "%.0f", func(s *step) float64 { return count(s) / s.Duration.Seconds() }, false}
 	}
 	return table("What the region commits and merges in a second. An entry is a group of writes.", cases,
-		rate("own writes", func(s *step) float64 { return float64(s.Load.Writes.OK) }),
+		rate("own writes", func(s *step) float64 { return float64(s.Load.Writes.SuccessCount) }),
 		rate("own entries", func(s *step) float64 { return s.Metrics.Entries }),
 		rate("played events", func(s *step) float64 { return float64(s.Playback.Events) }),
 		rate("played entries", func(s *step) float64 { return float64(s.Playback.Entries) }))

@@ -43,8 +43,8 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 		if err != nil {
 			return err
 		}
-		if all := result.Report.Total; all.OK != all.Count {
-			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.OK, all.Count, s.Rate)
+		if all := result.Report.Total; all.SuccessCount != all.Count {
+			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.SuccessCount, all.Count, s.Rate)
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err

@@ -50,7 +50,7 @@ func (s *stage) write(at ...gen.Endpoint) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	if result := s.recording.Run(s.t.Context(), load); result.Report.Total.OK == 0 {
+	if result := s.recording.Run(s.t.Context(), load); result.Report.Total.SuccessCount == 0 {
 		s.t.Fatal("no write was acknowledged")
 	}
 }

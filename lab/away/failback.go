@@ -70,7 +70,7 @@ type FailbackResult struct {
 	Outage
 	Readiness         bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
 	EntriesBeforeKill uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
-	Changes           measure.Row             `json:"changes"`       // writes in the other regions during the outage
+	Changes           measure.LatencyRow      `json:"changes"`       // writes in the other regions during the outage
 	Backlog           uint64                  `json:"lacked_entries"`
 	CatchUpTime       time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
 	Missing           []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
@@ -215,7 +215,7 @@ func (f *FailbackResult) claim(of report.ClaimGroup) {
 		of.Headline().ClaimTiming(f.Reads.asExpected(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
 	of.Headline().ClaimTiming(f.Backlog > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Backlog, f.CatchUpTime.Seconds())
-	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
+	of.ClaimTiming(f.Changes.SuccessCount == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.SuccessCount, f.Changes.Count)
 	left := f.Check.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	of.Claim(f.Check.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Check.SelfTestFailure, "true"))

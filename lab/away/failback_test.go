@@ -20,7 +20,7 @@ import (
 func returns() []*FailbackResult {
 	whole := func(guard bool) *FailbackResult {
 		return &FailbackResult{
-			Readiness: guard, EntriesBeforeKill: 30, Changes: measure.Row{Count: 100, OK: 100}, Check: flawless(),
+			Readiness: guard, EntriesBeforeKill: 30, Changes: measure.LatencyRow{Count: 100, SuccessCount: 100}, Check: flawless(),
 			Backlog: 900, CatchUpTime: 2 * time.Second, Missing: []trend.Point{{At: 1, Value: 900}, {At: 2}},
 			Reads: Reads{TimeToFirstRead: time.Second, DuringCatchUp: ReadCounts{Served: 8, Refused: 10, NoResponse: 5}, AfterCatchUp: ReadCounts{Served: 50}},
 		}
@@ -42,7 +42,7 @@ func TestFailback_Claims(t *testing.T) {
 		{func(_, off *FailbackResult) { off.Reads.DuringCatchUp.Stale = 0 }, []string{off + "a recovering region serves some stale reads"}},
 		{func(on, _ *FailbackResult) { on.CatchUpTime = 11 * time.Second }, []string{on + "a recovering region catches up within 10s"}},
 		{func(_, off *FailbackResult) { off.EntriesBeforeKill = 0 }, []string{off + "it had taken writes of the load when it was killed"}},
-		{func(_, off *FailbackResult) { off.Changes.OK-- }, []string{off + "every change is acknowledged"}},
+		{func(_, off *FailbackResult) { off.Changes.SuccessCount-- }, []string{off + "every change is acknowledged"}},
 		{func(on, _ *FailbackResult) { on.Check.Properties[1].Violated = 1 }, []string{on + left}},
 		{func(_, off *FailbackResult) { off.Check.Properties[0].Violated = 1 }, []string{off + left}},
 		{func(_, off *FailbackResult) { off.Check.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},

@@ -213,7 +213,7 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 			}
 			r.Runs = append(r.Runs, one)
 			w.Logf("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
-				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.DrainTime))
+				one.Load.Total.SuccessesPerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.DrainTime))
 		}
 	}
 	return nil

@@ -87,22 +87,22 @@ func formatNumber(v float64) string {
 func (s *tableBuilder) addLoadRows() {
 	s.addHeading("load")
 	s.addRow("offered", "/s", func(r *Run) float64 { return r.Load.OfferedRate })
-	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
-	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.PerSecond })
-	s.addRow("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.OK) })
-	s.addRow("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.LateP99) })
+	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.SuccessesPerSecond })
+	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.SuccessesPerSecond })
+	s.addRow("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.SuccessCount) })
+	s.addRow("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.SendDelayP99) })
 	s.addRow("waited for a connection", "%", func(r *Run) float64 {
-		return 100 * float64(r.Load.Pacing.Saturated) / float64(max(1, r.Load.Total.Count))
+		return 100 * float64(r.Load.Pacing.OpsDelayedBySaturation) / float64(max(1, r.Load.Total.Count))
 	})
 	s.addRow("all regions equal after", "s", func(r *Run) float64 { return r.DrainTime.Seconds() })
 	s.addRow("gen, CPU per operation", "µs", func(r *Run) float64 { return micros(r.GeneratorCPUPerOp) })
 	s.addHeading("latency, from when it was due")
 	for _, kind := range []struct {
 		name string
-		of   func(*Run) measure.Row
+		of   func(*Run) measure.LatencyRow
 	}{
-		{"write", func(r *Run) measure.Row { return r.Load.Writes }},
-		{"read", func(r *Run) measure.Row { return r.Load.Reads }},
+		{"write", func(r *Run) measure.LatencyRow { return r.Load.Writes }},
+		{"read", func(r *Run) measure.LatencyRow { return r.Load.Reads }},
 	} {
 		s.addRow(kind.name+" p50", "ms", func(r *Run) float64 { return millis(kind.of(r).P50) })
 		s.addRow(kind.name+" p99", "ms", func(r *Run) float64 { return millis(kind.of(r).P99) })

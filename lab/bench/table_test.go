@@ -15,7 +15,7 @@ func one(round int, way string) *Run {
 	ms := func(n int) time.Duration { return time.Duration(n*round) * time.Millisecond }
 	return &Run{
 		Route: way, DrainTime: time.Second, GeneratorCPUPerOp: 25 * time.Microsecond,
-		Load: &measure.Report{OfferedRate: 6000, Writes: measure.Row{P50: ms(2), P99: ms(10)}},
+		Load: &measure.Report{OfferedRate: 6000, Writes: measure.LatencyRow{P50: ms(2), P99: ms(10)}},
 		Cost: &meter.Report{
 			Elapsed:   time.Second,
 			Processes: []meter.Process{{Name: "region-us", CPU: 3 * time.Second}},

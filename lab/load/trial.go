@@ -67,8 +67,8 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 			return nil
 		}
 		r, seen := found.Report, m.Report(found.StartedAt, time.Now())
-		t.Writes += r.Writes.OK
-		t.Failed += r.Total.Count - r.Total.OK
+		t.Writes += r.Writes.SuccessCount
+		t.Failed += r.Total.Count - r.Total.SuccessCount
 		t.Windows = append(t.Windows, Window{
 			At:       found.StartedAt.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
 			Writes:   float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),

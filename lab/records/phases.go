@@ -12,9 +12,9 @@ import (
 
 // phase holds the statistics of the write load while one background activity ran.
 type phase struct {
-	Background string      `json:"beside"`
-	Rate       float64     `json:"rate"` // records listed or deleted per second
-	Writes     measure.Row `json:"writes"`
+	Background string             `json:"beside"`
+	Rate       float64            `json:"rate"` // records listed or deleted per second
+	Writes     measure.LatencyRow `json:"writes"`
 }
 
 // The background activities that run concurrently with the write load.
@@ -72,12 +72,12 @@ func (t *trial) runPhase(ctx context.Context, beside string, step func() error) 
 }
 
 // underLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
-func (t *trial) underLoad(ctx context.Context, do func() error) (measure.Row, error) {
+func (t *trial) underLoad(ctx context.Context, do func() error) (measure.LatencyRow, error) {
 	cfg := t.LoadConfig("load", workload.DefaultMix)
 	cfg.Workload.Reads, cfg.Targets, cfg.Regions = 0, gen.RegionEndpoints(t.Topology), nil
 	load, err := gen.New(cfg)
 	if err != nil {
-		return measure.Row{}, err
+		return measure.LatencyRow{}, err
 	}
 	ctx, stop := context.WithCancel(ctx)
 	result := make(chan *gen.Result)

@@ -20,7 +20,7 @@ func (t *trial) record() *report.Record {
 	l := t.Listing
 	r.Claim(l.Listed == l.Keys && l.OutOfOrder == 0, "each record is listed once, in order", "%d of %d, and %d others", l.Listed, l.Keys, l.OutOfOrder)
 	r.ClaimTiming(l.LastPagesP50 <= l.FirstPagesP50*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.LastPagesP50), report.Milliseconds(l.FirstPagesP50))
-	var loads []measure.Row
+	var loads []measure.LatencyRow
 	for _, turn := range t.Phases {
 		loads = append(loads, turn.Writes)
 	}
@@ -30,7 +30,7 @@ func (t *trial) record() *report.Record {
 	}
 	var failed uint64
 	for _, writes := range loads {
-		r.Writes, failed = r.Writes+writes.OK, failed+writes.Count-writes.OK
+		r.Writes, failed = r.Writes+writes.SuccessCount, failed+writes.Count-writes.SuccessCount
 	}
 	load.ClaimNoFailures(r, failed)
 	r.Group("").ClaimConverged(t.FinalDifference)

@@ -15,11 +15,11 @@ import (
 
 // removal measures how fast the rows of deleted or expired records are garbage-collected.
 type removal struct {
-	Description string        `json:"what"`
-	RowsBefore  int64         `json:"had"`     // rows before the removal, summed over all regions
-	RowsLeft    int64         `json:"left"`    // rows that remain at the end
-	Elapsed     time.Duration `json:"took_ns"` // time from the last expiry or deletion until no rows remained
-	Writes      measure.Row   `json:"writes"`  // statistics of the concurrent write load
+	Description string             `json:"what"`
+	RowsBefore  int64              `json:"had"`     // rows before the removal, summed over all regions
+	RowsLeft    int64              `json:"left"`    // rows that remain at the end
+	Elapsed     time.Duration      `json:"took_ns"` // time from the last expiry or deletion until no rows remained
+	Writes      measure.LatencyRow `json:"writes"`  // statistics of the concurrent write load
 }
 
 // purgeTimeout is how long the regions may take to garbage-collect all rows.

@@ -114,7 +114,7 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 }
 
 // readCounterTotals merges the counter totals of the result files given as arguments, or else of all result files in -out.
-func readCounterTotals(cmd *cli.Command) (*measure.Tally, error) {
+func readCounterTotals(cmd *cli.Command) (*measure.CounterTally, error) {
 	files := cmd.Args().Slice()
 	if len(files) == 0 {
 		var err error
@@ -125,7 +125,7 @@ func readCounterTotals(cmd *cli.Command) (*measure.Tally, error) {
 	if len(files) == 0 {
 		return nil, fmt.Errorf("no results in %s: make one with gen run, or name a FILE", cmd.String("out"))
 	}
-	sums := measure.NewTally()
+	sums := measure.NewCounterTally()
 	for _, file := range files {
 		result, err := gen.ReadResult(file)
 		if err != nil {
