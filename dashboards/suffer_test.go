@@ -81,7 +81,7 @@ func (w *world) load(t *testing.T, ctx context.Context) <-chan *gen.Result {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 100_000, Zipf: 1.1, Mix: mix, Reads: 30},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 100_000, ZipfExponent: 1.1, Mix: mix, ReadPercent: 30},
 		OpsPerSecond: 100, Duration: 10 * time.Minute, // it is stopped before
 		Targets: gen.RouterEndpoints(w.Topology),
 	})

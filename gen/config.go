@@ -72,7 +72,7 @@ func (c Config) withDefaults() Config {
 	c.SessionsPerTarget = cmp.Or(c.SessionsPerTarget, 10)
 	c.MaxInFlight = cmp.Or(c.MaxInFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
-	if w := &c.Workload; w.Deletions+w.Expiries+w.Atomic > 0 {
+	if w := &c.Workload; w.DeletablePercent+w.ExpiringPercent+w.AtomicBatchPercent > 0 {
 		w.OpsPerKeyRotation = cmp.Or(w.OpsPerKeyRotation, uint64(c.OpsPerSecond*keyRotationPeriod.Seconds()))
 	}
 	return c

@@ -66,7 +66,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 	l.recorder = measure.NewRecorder(start, endpointNames(l.cfg.Targets))
 	stopWatching := l.startMonitoring(ctx, start)
 	SendAtRate(ctx, start, l.cfg.OpsPerSecond, l.cfg.operationCount(), func(i uint64, due time.Time) {
-		l.dispatch(ctx, l.workload.At(i), due)
+		l.dispatch(ctx, l.workload.OpAt(i), due)
 	})
 	elapsed, backlog := time.Since(start), l.senders.inFlightCount()
 	l.senders.closeAndWait() // wait for the requests in flight, so that the result includes every outcome
@@ -168,7 +168,7 @@ func (l *Load) sendAndRecord(o scheduledOp) measure.Outcome {
 func (l *Load) prepareTextEdit(o *scheduledOp) {
 	seen, err := l.clients[o.targetIndex].Call(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
-		o.op.Revise(seen.Text, seen.Vector)
+		o.op.ReplaceRandomWords(seen.Text, seen.Vector)
 	}
 }
 
@@ -177,9 +177,9 @@ func (l *Load) prepareTextEdit(o *scheduledOp) {
 func (l *Load) readViaRotatingRoute(o scheduledOp, body *bytes.Buffer) (client.Response, error) {
 	// Targets and routes are both chosen round-robin. Dividing the index by the number of targets makes every target
 	// see every route.
-	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind)
+	route := workload.ChooseReadRoute(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind)
 	var whole bytes.Buffer
-	response, err := l.clients[o.targetIndex].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
+	response, err := l.clients[o.targetIndex].Do(route.ConvertRequest(o.op.Request, o.op.Class, o.op.Key), &whole)
 	status, single := route.ConvertResponse(response.Status, whole.Bytes(), o.op.Class, o.op.Key)
 	if response.Status = status; body != nil {
 		body.Write(single)
@@ -189,7 +189,7 @@ func (l *Load) readViaRotatingRoute(o scheduledOp, body *bytes.Buffer) (client.R
 
 // sendOnce sends the request of an operation once.
 func (l *Load) sendOnce(o *scheduledOp, body *bytes.Buffer) (client.Response, error) {
-	if o.op.Lines == nil {
+	if o.op.BatchLines == nil {
 		return l.clients[o.targetIndex].Do(o.op.Request, body)
 	}
 	var lines bytes.Buffer
@@ -199,7 +199,7 @@ func (l *Load) sendOnce(o *scheduledOp, body *bytes.Buffer) (client.Response, er
 	if response.RetriedByRouter && response.Status == http.StatusConflict {
 		response.Status = http.StatusGatewayTimeout
 	}
-	status, whole := workload.CombineResponse(o.op.Kind, response.Status, lines.Bytes())
+	status, whole := workload.CombineResponseLines(o.op.Kind, response.Status, lines.Bytes())
 	if response.Status = status; body != nil {
 		body.Write(whole)
 	}

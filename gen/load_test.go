@@ -84,7 +84,7 @@ func counters(t *testing.T, rate float64, duration time.Duration, urls ...string
 		t.Fatal(err)
 	}
 	cfg := Config{
-		Workload:     workload.Config{Seed: 7, Keys: 100, Zipf: 1.1, Mix: mix, Prefix: "g7-"},
+		Workload:     workload.Config{Seed: 7, KeysPerClass: 100, ZipfExponent: 1.1, Mix: mix, KeyPrefix: "g7-"},
 		OpsPerSecond: rate, Duration: duration,
 	}
 	for i, url := range urls {
@@ -222,7 +222,7 @@ func TestNew_RefusesBadConfig(t *testing.T) {
 		"ack":       func(c *Config) { c.AckLevel = "nobody" },
 		"in flight": func(c *Config) { c.MaxInFlight = -1 },
 		"timeout":   func(c *Config) { c.Timeout = -1 },
-		"zipf":      func(c *Config) { c.Workload.Zipf = 0.5 },
+		"zipf":      func(c *Config) { c.Workload.ZipfExponent = 0.5 },
 		"repeat":    func(c *Config) { c.RetryWindow = -1 },
 		"regions":   func(c *Config) { c.Regions = []Endpoint{{Name: "us", URL: "us"}} },
 	} {

@@ -72,7 +72,7 @@ func prepareHistoryHeader(cfg Config) (h history.Header, err error) {
 	}
 	h = history.Header{
 		RunID: fmt.Sprintf("%d-%d", cfg.Workload.Seed, time.Now().UnixNano()),
-		Seed:  cfg.Workload.Seed, KeyPrefix: cfg.Workload.Prefix, Config: cfg, Machine: ThisMachine(),
+		Seed:  cfg.Workload.Seed, KeyPrefix: cfg.Workload.KeyPrefix, Config: cfg, Machine: ThisMachine(),
 		InitialLedgers: history.LedgersByRegion{},
 	}
 	var regions []history.RegionClient

@@ -20,7 +20,7 @@ const retryDelay = 200 * time.Millisecond
 // Writes to handles (unique names) are not retried. After a failover, the new leader would not know the
 // Idempotency-Key, and would report the handle as already claimed or released.
 func (l *Load) sendWithRetries(o scheduledOp, body *bytes.Buffer) (client.Response, error) {
-	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
+	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.BatchLines == nil {
 		return l.readViaRotatingRoute(o, body)
 	}
 	if l.cfg.RetryWindow == 0 || o.op.Kind == workload.Read || o.op.UsesHandles() {

@@ -65,7 +65,7 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 20, Zipf: 1.1, Mix: mix, Deletions: 30, Expiries: 30, Atomic: 20},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 20, ZipfExponent: 1.1, Mix: mix, DeletablePercent: 30, ExpiringPercent: 30, AtomicBatchPercent: 20},
 		OpsPerSecond: 30, Duration: 12 * time.Second, Targets: gen.RegionEndpoints(w.Topology),
 	})
 	if err != nil {

@@ -121,7 +121,7 @@ func (s batchWrites) checkHandle(a *responseBody) *mismatch {
 	for _, o := range s.lines {
 		step := 0
 		if s.applied[o.parent] {
-			step = map[workload.Kind]int{workload.Claim: 1, workload.Release: -1}[o.Kind]
+			step = map[workload.OpKind]int{workload.ClaimHandle: 1, workload.ReleaseHandle: -1}[o.Kind]
 		}
 		given[o.arg.Claimant] += step
 	}

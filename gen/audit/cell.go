@@ -21,7 +21,7 @@ type cell struct {
 
 // valueID identifies one tag, field or word of a record, or the whole record if member is empty.
 type cellID struct {
-	class       workload.Class
+	class       workload.DataClass
 	key, member string
 }
 

@@ -114,7 +114,7 @@ func (j *checker) report() *Report {
 
 // finalStateProperty returns the Property under which a wrong final value of the data class is reported. It returns nil
 // for handles, which are checked for linearizability instead.
-func (j *checker) finalProperty(class workload.Class) *Property {
+func (j *checker) finalProperty(class workload.DataClass) *Property {
 	if class == workload.Handle {
 		return nil
 	}

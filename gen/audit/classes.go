@@ -28,7 +28,7 @@ type rules struct {
 	mayShowLater     bool                                    // whether the response to a write may also reflect writes that were applied after it
 }
 
-func rulesOf(class workload.Class) rules {
+func rulesOf(class workload.DataClass) rules {
 	switch class {
 	case workload.Counter:
 		return rules{property: "counters", split: splitIncrement, views: counterViews, check: (*cell).checkCounter, format: showValue}
@@ -53,7 +53,7 @@ func rulesOf(class workload.Class) rules {
 }
 
 // PropertyOf names the property that is violated if a write to the class is lost.
-func PropertyOf(class workload.Class) string { return rulesOf(class).property }
+func PropertyOf(class workload.DataClass) string { return rulesOf(class).property }
 
 // finalProperties returns the properties that are checked against the final state.
 func finalProperties() []Property {
@@ -102,14 +102,14 @@ func plantedFaults() []plantedFault {
 		{"a lost increment", workload.Counter, workload.Incr, always(`{"by":1}`)},
 		{"a doubled increment", workload.Counter, workload.Decr, always(`{"by":1}`)},
 		{"a lost profile", workload.Profile, workload.Put, always(`"planted"`)},
-		{"a lost tag", workload.Tags, workload.Add, always(`{"tag":"planted"}`)},
-		{"a tag that is back", workload.Tags, workload.Remove, func(shown *responseBody) string {
+		{"a lost tag", workload.Tags, workload.AddTag, always(`{"tag":"planted"}`)},
+		{"a tag that is back", workload.Tags, workload.RemoveTag, func(shown *responseBody) string {
 			if len(shown.Tags) == 0 {
 				return ""
 			}
 			return fmt.Sprintf(`{"tag":%q}`, shown.Tags[0])
 		}},
-		{"a lost word", workload.Text, workload.Splice, always(`{"insert":"planted "}`)},
+		{"a lost word", workload.Text, workload.SpliceText, always(`{"insert":"planted "}`)},
 		{"a lost field", workload.Prefs, workload.Patch, always(`{"planted":1}`)},
 		{"a field that is back", workload.Prefs, workload.Patch, func(shown *responseBody) string {
 			for field := range fields(shown.Value) {
@@ -117,6 +117,6 @@ func plantedFaults() []plantedFault {
 			}
 			return ""
 		}},
-		{"a lost claim", workload.Handle, workload.Claim, always(`{"claimant":"planted"}`)},
+		{"a lost claim", workload.Handle, workload.ClaimHandle, always(`{"claimant":"planted"}`)},
 	}
 }

@@ -63,7 +63,7 @@ func newDeletableRecords(ops []*operation, skew time.Duration) map[cellID]*delet
 }
 
 func (m *deletableRecord) add(o *operation) {
-	if o.Kind == workload.Delete || o.Kind == workload.Remove {
+	if o.Kind == workload.Delete || o.Kind == workload.RemoveTag {
 		m.removals = append(m.removals, o)
 	}
 	if o.Kind == workload.Delete {
@@ -145,7 +145,7 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 	ends := m.possiblyExpired(s)
 	return func(w *operation) writeStatus {
 		switch {
-		case w.Kind == workload.Remove || w.StartNanos >= s.sentBefore: // a deletion does not undo the removal of a tag
+		case w.Kind == workload.RemoveTag || w.StartNanos >= s.sentBefore: // a deletion does not undo the removal of a tag
 			return writeSurvives
 		case slices.ContainsFunc(included, func(d *operation) bool { return d.happenedAfter(w) }):
 			return writeDeleted

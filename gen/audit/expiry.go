@@ -104,7 +104,7 @@ func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
 // A write that itself sets the old expiry, or an earlier one, has no such effect.
 func (m *deletableRecord) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
-		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
+		return w.IfMatch || w.Kind == workload.RemoveTag || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 			near := !m.mayBeLate(w, setter) && w.EndNanos+m.skew+int64(nearExpiry) >= setter.expiryOffset
 			return near && w.mayHaveObserved(setter) && (w.expiryOffset > setter.expiryOffset || m.mayBeLate(w, w)) &&
 				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
@@ -136,7 +136,7 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 		return nil
 	}
 	left := func(w *operation) bool {
-		return w.Kind != workload.Remove && w.StartNanos < s.sentBefore && f(w) != writeDeleted
+		return w.Kind != workload.RemoveTag && w.StartNanos < s.sentBefore && f(w) != writeDeleted
 	}
 	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}

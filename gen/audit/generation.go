@@ -154,7 +154,7 @@ func (m *deletableRecord) certainlyExpired(s observation) (some []*operation) {
 // data must not reappear. The parameter expired lists the writes whose expiries have taken effect.
 func (m *deletableRecord) withoutExpired(f deletionScenario, expired []*operation) deletionScenario {
 	return func(w *operation) writeStatus {
-		if w.Kind != workload.Remove && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWith(w, setter) }) {
+		if w.Kind != workload.RemoveTag && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWith(w, setter) }) {
 			return writeDeleted
 		}
 		return f(w)

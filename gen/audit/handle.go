@@ -57,13 +57,13 @@ func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 	op, alone := o.linearOperation(), j.dependsOnLostEntry(o)
 	switch {
 	case o.batched() && o.parent.request.Outcome == measure.Refused:
-		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // model this as a read: a batch gets 409 even if its own claimant already holds the handle
+		if o.Kind == workload.ClaimHandle && o.Status == http.StatusConflict { // model this as a read: a batch gets 409 even if its own claimant already holds the handle
 			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.body.holder()}
 		}
 		return op, !alone
 	case o.batched() && (alone || o.outcomeUnknown()): // the batch took effect exactly if its receipt tag is in the final state
 		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
-		if o.Kind == workload.Claim {
+		if o.Kind == workload.ClaimHandle {
 			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.arg.Claimant}
 		}
 		return op, j.appliedBatches[o.parent]
@@ -93,11 +93,11 @@ func (j *checker) dependsOnLostEntry(o *operation) bool {
 // finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
 const finalReadTime = linear.PendingReturnTime / 2
 
-func modelKind(k workload.Kind) linear.OpKind {
+func modelKind(k workload.OpKind) linear.OpKind {
 	switch k {
-	case workload.Claim:
+	case workload.ClaimHandle:
 		return linear.Claim
-	case workload.Release:
+	case workload.ReleaseHandle:
 		return linear.Release
 	}
 	return linear.Read

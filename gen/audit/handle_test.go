@@ -17,7 +17,7 @@ import (
 func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
 	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
 	j.initProperties()
-	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, StartNanos: 1, EndNanos: 2, Outcome: measure.Unknown}
+	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: 1, EndNanos: 2, Outcome: measure.Unknown}
 	for i := range 40 {
 		j.ops = append(j.ops, &operation{Record: &line, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
@@ -47,7 +47,7 @@ func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 	log := crdt.Origin{Region: "eu", Epoch: 1}
 	claim := func(claimant string, at int64, seq uint64) *operation {
 		return &operation{
-			Record: &history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, StartNanos: at, EndNanos: at + 1, Outcome: measure.OK, Status: 201},
+			Record: &history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: at, EndNanos: at + 1, Outcome: measure.OK, Status: 201},
 			arg:    argument{Claimant: claimant}, body: responseBody{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
 		}
 	}
@@ -73,7 +73,7 @@ func TestCheck_LinearizesManyClaimsOfUnknownOutcome(t *testing.T) {
 	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
 	j.initProperties()
 	for i := range int64(40) {
-		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, StartNanos: i, EndNanos: i + 1, Outcome: measure.Unknown}
+		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: i, EndNanos: i + 1, Outcome: measure.Unknown}
 		j.ops = append(j.ops, &operation{Record: &claim, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", StartNanos: 50, EndNanos: 51, Outcome: measure.OK, Status: 200}

@@ -41,13 +41,13 @@ func (j *checker) checkLedgers() {
 
 // eventBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
-func (j *checker) eventBounds(class workload.Class) (low, high int64) {
+func (j *checker) eventBounds(class workload.DataClass) (low, high int64) {
 	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.ledgerLost)
 	for _, o := range j.ops {
 		if o.Class != class {
 			continue
 		}
-		if !o.mayHaveWritten() || o.ok() && (o.Kind == workload.Claim && o.Status != 201 || o.Kind == workload.Release && o.Status != 200) {
+		if !o.mayHaveWritten() || o.ok() && (o.Kind == workload.ClaimHandle && o.Status != 201 || o.Kind == workload.ReleaseHandle && o.Status != 200) {
 			if class == workload.Handle {
 				high++ // even a read or a refusal may add an event: a new leader may first commit an earlier claim or release again
 			}
@@ -74,7 +74,7 @@ const maxReservations = 32
 
 // maxExtraEvents returns an upper bound for the log events of the data class that expiries, deletions and handle
 // reservations have caused, in addition to one event per client write.
-func (j *checker) maxExtraEvents(class workload.Class) (n int64) {
+func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.deletable {
 		if key.class == class {
@@ -97,7 +97,7 @@ func (j *checker) ledgerLost(log crdt.Origin) bool {
 }
 
 // committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *checker) committedEvents(ledgers history.LedgersByRegion, class workload.Class) (sum int64) {
+func (j *checker) committedEvents(ledgers history.LedgersByRegion, class workload.DataClass) (sum int64) {
 	for name, rows := range ledgers {
 		for _, row := range rows {
 			log, own := logOf(row, name)

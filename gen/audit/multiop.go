@@ -35,7 +35,7 @@ func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 		if err != nil {
 			return nil, err
 		}
-		if o.parent = t; o.Kind == workload.Add && o.Key == r.Key {
+		if o.parent = t; o.Kind == workload.AddTag && o.Key == r.Key {
 			t.receipt = o.arg.Tag
 		}
 		t.lines = append(t.lines, o)
@@ -60,7 +60,7 @@ func (t *multiOp) normalizeHandleLines() {
 	for i, o := range t.lines {
 		switch {
 		case o.Class != workload.Handle:
-		case o.ok() && o.Kind == workload.Claim:
+		case o.ok() && o.Kind == workload.ClaimHandle:
 			o.Status, o.body.Claimant = http.StatusCreated, &o.arg.Claimant
 		case o.ok():
 			o.body.Claimant = nil
@@ -82,7 +82,7 @@ func (t *multiOp) firstHandleLine() *operation {
 }
 
 // multiOps returns the atomic batches or atomic reads, as selected by kind, in the order in which they were sent.
-func (j *checker) multiOps(kind workload.Kind) (all []*multiOp) {
+func (j *checker) multiOps(kind workload.OpKind) (all []*multiOp) {
 	seen := map[*multiOp]bool{}
 	for _, o := range j.ops {
 		if o.parent != nil && o.parent.request.Kind == kind && !seen[o.parent] {

@@ -15,8 +15,8 @@ import (
 // plantedFault describes a fictitious write. When it is added to a history, the checker must report a violation.
 type plantedFault struct {
 	description string
-	class       workload.Class
-	kind        workload.Kind
+	class       workload.DataClass
+	kind        workload.OpKind
 	arg         func(shown *responseBody) string // returns the write's body, given the record's final value; "" if the write would change nothing
 }
 
@@ -24,7 +24,7 @@ type plantedFault struct {
 // for every class in h, a doubled increment, and a removed tag and field that reappear.
 func CheckPlanted(h *history.History, s *State) error {
 	writes := map[cellID][]history.Record{}
-	classes := map[workload.Class]bool{}
+	classes := map[workload.DataClass]bool{}
 	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
 		for _, l := range r.BatchLines {

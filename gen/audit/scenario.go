@@ -61,7 +61,7 @@ func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) dele
 // survivedDeletion reports whether this text edit is known to have survived the deletion d: its response reflects the
 // deletion and still shows the inserted word.
 func (o *operation) survivedDeletion(d *operation) bool {
-	return o.mayShowLater() && o.ok() && d.isLogged() && o.seen.Covers(d.seen) && slices.Contains(workload.Words(o.body.Text), o.arg.Insert)
+	return o.mayShowLater() && o.ok() && d.isLogged() && o.seen.Covers(d.seen) && slices.Contains(workload.SplitWords(o.body.Text), o.arg.Insert)
 }
 
 // inUnsyncedEpoch reports whether w was written by a region that had not synced with any peer since it started. Such a

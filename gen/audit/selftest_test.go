@@ -25,7 +25,7 @@ func TestCheck_FindsEachPlantedFault(t *testing.T) {
 // Each class of the regions has a written history in which its final state is wrong.
 func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 	for _, class := range region.Classes() {
-		if class == region.Stock { // no history has it: see workload.Class
+		if class == region.Stock { // no history has it: see workload.DataClass
 			continue
 		}
 		if !slices.ContainsFunc(parseTestCases(exampleHistories), func(t testCase) bool { return t.fault != "" && t.lines[t.variedLine].request == "end "+class.String() }) {

@@ -159,7 +159,7 @@ func loadOf(t *testing.T, s *stack.Stack) gen.Config {
 		t.Fatal(err)
 	}
 	return gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-", Atomic: 15},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 100, ZipfExponent: 1.1, Mix: mix, ReadPercent: 40, KeyPrefix: "audit-", AtomicBatchPercent: 15},
 		OpsPerSecond: 400, Duration: 12 * time.Second, OtherTargetProbability: 0.3, SendMinVersionVector: true,
 		Regions: gen.RegionEndpoints(s.Topology()), Targets: gen.RouterEndpoints(s.Topology()),
 	}

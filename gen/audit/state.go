@@ -61,14 +61,14 @@ type State struct {
 // FinalRead is a region's response to a read of one record after the run.
 type FinalRead struct {
 	Region string
-	Class  workload.Class
+	Class  workload.DataClass
 	Key    string
 	Status int
 	body   responseBody
 }
 
 // NewFinalRead parses the response of a region to a read of the given record.
-func NewFinalRead(region string, class workload.Class, key string, status int, body []byte) (FinalRead, error) {
+func NewFinalRead(region string, class workload.DataClass, key string, status int, body []byte) (FinalRead, error) {
 	a := FinalRead{Region: region, Class: class, Key: key, Status: status}
 	if err := json.Unmarshal(body, &a.body); err != nil {
 		return a, fmt.Errorf("response of %s about %v %s: %w: %.200s", region, class, key, err, body)
@@ -77,7 +77,7 @@ func NewFinalRead(region string, class workload.Class, key string, status int, b
 }
 
 // describeRecord formats the final value of a record in each region.
-func (s *State) describeRecord(class workload.Class, key string) string {
+func (s *State) describeRecord(class workload.DataClass, key string) string {
 	if s.byKey == nil {
 		s.byKey = map[cellID][]*FinalRead{}
 		for i := range s.FinalReads {

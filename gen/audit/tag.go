@@ -8,15 +8,15 @@ import (
 )
 
 func splitTag(all *cells, o *operation) {
-	all.cellFor(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.Add})
+	all.cellFor(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.AddTag})
 }
 
-func removesTag(o *operation) bool { return o.Kind == workload.Remove }
+func removesTag(o *operation) bool { return o.Kind == workload.RemoveTag }
 
 // observedTagsOrWords returns an observedValue for each tag of a set, or each word of a text, in the response.
 func memberViews(a *responseBody) (map[string]cellView, error) {
 	views := map[string]cellView{}
-	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
+	for _, member := range slices.Concat(a.Tags, workload.SplitWords(a.Text)) {
 		if views[member].set {
 			return nil, fmt.Errorf("shows %q twice", member)
 		}

@@ -8,7 +8,7 @@ import (
 
 func splitEdit(all *cells, o *operation) {
 	all.cellFor(o, o.arg.Insert).append(&write{operation: o, sets: true})
-	for _, word := range workload.Words(o.DeletedText) {
+	for _, word := range workload.SplitWords(o.DeletedText) {
 		all.cellFor(o, word).append(&write{operation: o, observedTarget: true})
 	}
 }
@@ -32,7 +32,7 @@ func (j *checker) checkTextVersions(wrong map[cellID]bool) {
 			continue
 		}
 		last := 0
-		for _, word := range workload.Words(o.body.Text) {
+		for _, word := range workload.SplitWords(o.body.Text) {
 			now := order[cellID{o.Class, o.Key, word}]
 			if now > 0 && now < last {
 				wrong[o.recordID()] = true
@@ -56,7 +56,7 @@ func (s *State) wordPositions() map[cellID]int {
 	order := map[cellID]int{}
 	for i := range s.FinalReads {
 		if a := &s.FinalReads[i]; a.Class == workload.Text {
-			for n, word := range workload.Words(a.body.Text) {
+			for n, word := range workload.SplitWords(a.body.Text) {
 				order[cellID{a.Class, a.Key, word}] = n + 1
 			}
 		}

@@ -140,16 +140,16 @@ func (sc *fixture) addOperation(words []string, response string) error {
 
 // parseLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
 // such as "[tags handle]".
-func parseLines(kind workload.Kind, text string) (lines []workload.Line) {
+func parseLines(kind workload.OpKind, text string) (lines []workload.BatchLine) {
 	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
 		op, arg, _ := strings.Cut(word, ":")
-		l := workload.Line{Op: strings.TrimSuffix(op, "/if"), Key: "a"}
+		l := workload.BatchLine{Op: strings.TrimSuffix(op, "/if"), Key: "a"}
 		if l.Op != op {
 			l.IfMatch = "*"
 		}
 		switch l.Op {
 		case "counter.incr":
-			l.By, _ = strconv.ParseInt(arg, 10, 64) // an invalid number adds 0
+			l.IncrementBy, _ = strconv.ParseInt(arg, 10, 64) // an invalid number adds 0
 		case "tags.add":
 			l.Tag = arg
 		case "profile.put":
@@ -160,7 +160,7 @@ func parseLines(kind workload.Kind, text string) (lines []workload.Line) {
 			l.Claimant = arg
 		}
 		if kind == workload.Read {
-			l = workload.Line{Class: word, Key: l.Key}
+			l = workload.BatchLine{Class: word, Key: l.Key}
 		}
 		lines = append(lines, l)
 	}
@@ -213,7 +213,7 @@ func statusOf(body []byte) int {
 // addFinalReads adds each region's final value of a record. If text has fewer values than regions, the last value is
 // repeated.
 func (sc *fixture) addFinalReads(words []string, text string) error {
-	var class workload.Class
+	var class workload.DataClass
 	if err := class.UnmarshalText([]byte(words[1])); err != nil {
 		return err
 	}

@@ -84,7 +84,7 @@ func (w *world) load(t *testing.T) *measure.CounterTally {
 		t.Fatal(err)
 	}
 	l, err := gen.New(gen.Config{
-		Workload:     workload.Config{Seed: 3, Keys: 50, Zipf: 1.1, Mix: mix, Prefix: "g3/"},
+		Workload:     workload.Config{Seed: 3, KeysPerClass: 50, ZipfExponent: 1.1, Mix: mix, KeyPrefix: "g3/"},
 		OpsPerSecond: 1000, Duration: 300 * time.Millisecond, Targets: w.regions,
 	})
 	if err != nil {

@@ -14,10 +14,10 @@ import (
 
 // Config describes the pairs of writes and how they are sent.
 type Config struct {
-	Seed      uint64         `json:"seed"`
-	KeyPrefix string         `json:"prefix"` // prefix of every key
-	Class     workload.Class `json:"class"`  // data type of the written records; one of workload.MergeableClasses
-	PairCount int            `json:"pairs"`
+	Seed      uint64             `json:"seed"`
+	KeyPrefix string             `json:"prefix"` // prefix of every key
+	Class     workload.DataClass `json:"class"`  // data type of the written records; one of workload.MergeableClasses
+	PairCount int                `json:"pairs"`
 
 	// PairsPerSecond is the number of write pairs sent per second. Defaults to 500.
 	PairsPerSecond float64 `json:"rate"`
@@ -64,7 +64,7 @@ type Runner struct {
 func New(cfg Config) (*Runner, error) {
 	cfg.PairsPerSecond = cmp.Or(cfg.PairsPerSecond, 500)
 	switch {
-	case !slices.Contains(workload.Mergeable(), cfg.Class):
+	case !slices.Contains(workload.MergeableClasses(), cfg.Class):
 		return nil, fmt.Errorf("class: a %v has one owner, who refuses the second of two claims: there is no conflict to make", cfg.Class)
 	case cfg.PairCount < 1:
 		return nil, fmt.Errorf("pairs: %d: want at least 1", cfg.PairCount)

@@ -44,7 +44,7 @@ func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Runne
 func TestConflict_OnlyARegisterLoses(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RTT: 200 * time.Millisecond})
-	for i, class := range append(workload.Mergeable(), workload.Profile) {
+	for i, class := range append(workload.MergeableClasses(), workload.Profile) {
 		cfg := conflict.Config{Seed: 3, KeyPrefix: fmt.Sprintf("c%d-", i), Class: class, PairCount: 100, PairsPerSecond: 200, Regions: regions(w), ConvergenceTimeout: 30 * time.Second}
 		c, _, report := fire(t, cfg)
 		want := 0

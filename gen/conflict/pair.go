@@ -42,9 +42,9 @@ func (c *Runner) PairAt(i int) WritePair {
 }
 
 // writePayload returns the payload of the pair's first (side 0) or second (side 1) write.
-func (p *WritePair) writePayload(side int) workload.Mark {
+func (p *WritePair) writePayload(side int) workload.WritePayload {
 	s := p.Writes[side]
-	return workload.Mark{Token: s.UniqueValue, Increment: s.Increment, Field: [2]string{"first", "second"}[side]}
+	return workload.WritePayload{UniqueValue: s.UniqueValue, Increment: s.Increment, PrefsField: [2]string{"first", "second"}[side]}
 }
 
 // observedValue is the value that one region returned for a key after two conflicting writes.
@@ -55,7 +55,7 @@ type observedValue struct {
 
 // findSurvivingWrites determines which of the pair's two writes are visible in the response body of a read. It fails if no
 // combination of the writes explains the value.
-func (p *WritePair) findSurvivingWrites(class workload.Class, body []byte) (observedValue, error) {
+func (p *WritePair) findSurvivingWrites(class workload.DataClass, body []byte) (observedValue, error) {
 	var a request.Response
 	if len(body) > 0 { // an empty body means that the key is absent
 		if err := json.Unmarshal(body, &a); err != nil {
@@ -72,12 +72,12 @@ func (p *WritePair) findSurvivingWrites(class workload.Class, body []byte) (obse
 	case class.MatchesWrites(a, first, second), class.MatchesWrites(a, second, first):
 		c.WriteSurvived = [2]bool{true, true}
 	default:
-		_, one := class.Write(p.Key, first)
-		_, two := class.Write(p.Key, second)
+		_, one := class.BuildWrite(p.Key, first)
+		_, two := class.BuildWrite(p.Key, second)
 		return c, fmt.Errorf("%s and %s were written, and %s is there", one.Body, two.Body, c.Text)
 	}
 	return c, nil
 }
 
 // preservesBothWrites reports whether the data class merges two concurrent writes without losing either.
-func preservesBothWrites(class workload.Class) bool { return class != workload.Profile }
+func preservesBothWrites(class workload.DataClass) bool { return class != workload.Profile }

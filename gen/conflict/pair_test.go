@@ -12,7 +12,7 @@ func TestPair_Decode(t *testing.T) {
 	p := WritePair{Key: "k", Writes: [2]ConflictingWrite{{UniqueValue: "us-1", Increment: 7}, {UniqueValue: "eu-1", Increment: 30}}}
 	none, first, second, both := [2]bool{}, [2]bool{true, false}, [2]bool{false, true}, [2]bool{true, true}
 	for _, test := range []struct {
-		class   workload.Class
+		class   workload.DataClass
 		body    string
 		want    [2]bool
 		strange bool

@@ -71,7 +71,7 @@ func (c *Runner) sendPair(s *SentPair) {
 // sendWrite sends the pair's first (side 0) or second (side 1) write, and returns the version vector of the response. The
 // region must first have applied the version vector in the parameter seen, if it is not empty.
 func (c *Runner) sendWrite(s *SentPair, side int, seen string) (vector string) {
-	kind, request := c.cfg.Class.Write(s.Pair.Key, s.Pair.writePayload(side))
+	kind, request := c.cfg.Class.BuildWrite(s.Pair.Key, s.Pair.writePayload(side))
 	request.MinVector = seen
 	var body bytes.Buffer
 	s.SentAt[side] = time.Now()

@@ -43,7 +43,7 @@ func call(i uint64, body string) *CompletedOp {
 	at := func(ms uint64) time.Time { return begun.Add(time.Duration(ms) * time.Millisecond) }
 	c := &CompletedOp{
 		Sample: measure.Sample{
-			Op:          workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", Amount: 3, Request: request.Add("g7-1", 3)},
+			Op:          workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", CounterAmount: 3, Request: request.Add("g7-1", 3)},
 			ScheduledAt: at(i), SentAt: at(i + 1), CompletedAt: at(i + 3), Response: client.Response{Status: 200, ServedBy: "us"},
 		},
 		Session: 4, Target: "eu", Body: []byte(body),
@@ -74,7 +74,7 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	page := call(3, "<html>\nno JSON")
 	page.Response.Status = 502
 	release := call(4, "")
-	release.Op = workload.Op{Index: 4, Class: workload.Handle, Kind: workload.Release, Key: "g7-1", Claimant: "user:1", Request: request.Release("g7-1", "user:1")}
+	release.Op = workload.Op{Index: 4, Class: workload.Handle, Kind: workload.ReleaseHandle, Key: "g7-1", Claimant: "user:1", Request: request.Release("g7-1", "user:1")}
 	record(t, dir, call(1, `{"key":"g7-1","value":5,"version_vector":"us=3"}`+"\n"), lost, page, release)
 	got, err := Read(dir)
 	if err != nil {
@@ -91,7 +91,7 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	three.Index, three.StartNanos, three.EndNanos = 3, 4*ms, 6*ms
 	three.Outcome, three.Status, three.Response = measure.Unknown, 502, json.RawMessage(`"<html>\nno JSON"`)
 	four := Record{
-		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.Release, RequestBody: json.RawMessage(`{"claimant":"user:1"}`),
+		Index: 4, Session: 4, Target: "eu", Class: workload.Handle, Key: "g7-1", Kind: workload.ReleaseHandle, RequestBody: json.RawMessage(`{"claimant":"user:1"}`),
 		StartNanos: 5 * ms, EndNanos: 7 * ms, Outcome: measure.OK, ServedBy: "us", Status: 200,
 	}
 	if diff := cmp.Diff([]Record{one, two, three, four}, got.Records); diff != "" {

@@ -36,7 +36,7 @@ func newLatencyHistograms() *latencyHistograms {
 
 func histogramTag(op *workload.Op) string {
 	name := op.Class.String()
-	if op.Lines != nil {
+	if op.BatchLines != nil {
 		name = workload.Batch.String()
 	}
 	if op.Kind == workload.Read {

@@ -21,19 +21,19 @@ type CompletedOp struct {
 
 // Record is one line of a history: an operation's request, timing and response.
 type Record struct {
-	Index       uint64          `json:"i"`
-	Session     int             `json:"session"`
-	Target      string          `json:"at"` // name of the endpoint that received the request
-	Class       workload.Class  `json:"class"`
-	Key         string          `json:"key"`
-	Kind        workload.Kind   `json:"op"`
-	RequestBody json.RawMessage `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
-	BatchLines  []workload.Line `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
-	DeletedText string          `json:"taken,omitempty"`   // words that a text edit deleted
-	MinVector   string          `json:"min,omitempty"`     // X-Min-Version-Vector header
-	AckLevel    string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
-	Expires     string          `json:"expires,omitempty"` // X-Expires header
-	IfMatch     bool            `json:"if_match,omitempty"`
+	Index       uint64               `json:"i"`
+	Session     int                  `json:"session"`
+	Target      string               `json:"at"` // name of the endpoint that received the request
+	Class       workload.DataClass   `json:"class"`
+	Key         string               `json:"key"`
+	Kind        workload.OpKind      `json:"op"`
+	RequestBody json.RawMessage      `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
+	BatchLines  []workload.BatchLine `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
+	DeletedText string               `json:"taken,omitempty"`   // words that a text edit deleted
+	MinVector   string               `json:"min,omitempty"`     // X-Min-Version-Vector header
+	AckLevel    string               `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
+	Expires     string               `json:"expires,omitempty"` // X-Expires header
+	IfMatch     bool                 `json:"if_match,omitempty"`
 
 	StartNanos      int64           `json:"start"` // send time, in ns from the start of the run
 	EndNanos        int64           `json:"end"`
@@ -55,12 +55,12 @@ func appendOpJSON(b []byte, c *CompletedOp, start, end int64) []byte {
 	b = appendJSONString(append(b, `,"key":`...), c.Op.Key)
 	b = appendJSONString(append(b, `,"op":`...), c.Op.Kind.String())
 	switch {
-	case c.Op.Lines != nil:
+	case c.Op.BatchLines != nil:
 		lines := bytes.ReplaceAll(bytes.TrimSpace(c.Op.Request.Body), []byte{'\n'}, []byte{','})
 		b = append(append(append(b, `,"lines":[`...), lines...), ']')
 	case len(c.Op.Request.Body) > 0:
 		b = append(append(b, `,"arg":`...), c.Op.Request.Body...)
-	case c.Op.Kind == workload.Release: // releasing a handle sends no request body, so record the claimant instead
+	case c.Op.Kind == workload.ReleaseHandle: // releasing a handle sends no request body, so record the claimant instead
 		b = append(appendJSONString(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
 	}
 	if c.Op.DeletedText != "" {

@@ -14,15 +14,15 @@ import (
 
 func TestOutcomeOf(t *testing.T) {
 	for _, test := range []struct {
-		kind   workload.Kind
+		kind   workload.OpKind
 		status int
 		err    error
 		want   Outcome
 	}{
 		{workload.Incr, 200, nil, OK},
-		{workload.Claim, 201, nil, OK},
-		{workload.Claim, 409, nil, OK},
-		{workload.Release, 404, nil, OK},
+		{workload.ClaimHandle, 201, nil, OK},
+		{workload.ClaimHandle, 409, nil, OK},
+		{workload.ReleaseHandle, 404, nil, OK},
 		{workload.Incr, 409, nil, Refused},
 		{workload.Read, 404, nil, OK},
 		{workload.Put, 404, nil, Refused},
@@ -62,7 +62,7 @@ func (r run) sample(op workload.Op, place int, due, latency time.Duration, statu
 	r.Record(s)
 }
 
-var incr = workload.Op{Class: workload.Counter, Kind: workload.Incr, Key: "a", Amount: 2}
+var incr = workload.Op{Class: workload.Counter, Kind: workload.Incr, Key: "a", CounterAmount: 2}
 
 func TestOutcome_TextReadsBack(t *testing.T) {
 	for want := range numOutcomes {
@@ -110,7 +110,7 @@ func TestRecorder_RowsPerClassAndDirection(t *testing.T) {
 	r := newRun()
 	r.sample(workload.Op{Class: workload.Tags, Kind: workload.Read}, 0, 0, time.Millisecond, 200, nil)
 	r.sample(incr, 0, 0, time.Millisecond, 422, nil)
-	r.sample(workload.Op{Class: workload.Tags, Kind: workload.Add}, 0, 0, time.Millisecond, 503, nil)
+	r.sample(workload.Op{Class: workload.Tags, Kind: workload.AddTag}, 0, 0, time.Millisecond, 503, nil)
 	var got []string
 	for _, row := range r.Report(1, r.start, time.Second).Rows {
 		got = append(got, fmt.Sprintf("%s %d/%d/%d/%d", row.Name, row.SuccessCount, row.RefusedCount, row.UnavailableCount, row.UnknownOutcomeCount))
@@ -144,7 +144,7 @@ func TestRecorder_LongestGapPerPlace(t *testing.T) {
 func TestRecorder_TalliesCountersByOutcome(t *testing.T) {
 	r := newRun()
 	decr := incr
-	decr.Kind, decr.Amount = workload.Decr, 1
+	decr.Kind, decr.CounterAmount = workload.Decr, 1
 	r.sample(incr, 0, 0, 0, 200, nil)
 	r.sample(decr, 0, 0, 0, 200, nil)
 	r.sample(incr, 0, 0, 0, 503, nil)

@@ -41,15 +41,15 @@ func (o *Outcome) UnmarshalText(text []byte) error {
 
 // OutcomeOf classifies a response status or a transport error. Expected negative results count as OK: reading an absent
 // record, claiming a handle (unique name) that is taken, and releasing a handle that the client does not hold.
-func OutcomeOf(kind workload.Kind, status int, err error) Outcome {
+func OutcomeOf(kind workload.OpKind, status int, err error) Outcome {
 	switch {
 	case errors.Is(err, client.ErrNotSent):
 		return Unavailable
 	case err != nil:
 		return Unknown
 	case status >= 200 && status < 300,
-		status == http.StatusNotFound && (kind == workload.Read || kind == workload.Release),
-		status == http.StatusConflict && (kind == workload.Claim || kind == workload.Release):
+		status == http.StatusNotFound && (kind == workload.Read || kind == workload.ReleaseHandle),
+		status == http.StatusConflict && (kind == workload.ClaimHandle || kind == workload.ReleaseHandle):
 		return OK
 	case status >= 300 && status < 500:
 		return Refused

@@ -35,7 +35,7 @@ type Recorder struct {
 }
 
 type opCategory struct {
-	class         workload.Class
+	class         workload.DataClass
 	isRead        bool
 	isMultiRecord bool // whether the operation is an atomic batch or a multi-record read; the class field is then unused
 }
@@ -85,7 +85,7 @@ func (r *Recorder) readOrWriteStats(op workload.Op) *opStats {
 
 func (r *Recorder) statsForOp(op workload.Op) *opStats {
 	key := opCategory{class: op.Class, isRead: op.Kind == workload.Read}
-	if op.Lines != nil {
+	if op.BatchLines != nil {
 		key = opCategory{isRead: key.isRead, isMultiRecord: true}
 	}
 	if r.statsByCategory[key] == nil {
@@ -97,9 +97,9 @@ func (r *Recorder) statsForOp(op workload.Op) *opStats {
 // tallyCounterWrite adds an increment or decrement to the per-counter sums that predict the counters' final values (I9). It
 // ignores other operations.
 func (r *Recorder) tallyCounterWrite(op workload.Op, outcome Outcome) {
-	by := op.Amount
+	by := op.CounterAmount
 	switch {
-	case op.Deletable: // skip counters that may be deleted: their final value is not the sum of their writes
+	case op.RecordMayBeDeleted: // skip counters that may be deleted: their final value is not the sum of their writes
 		return
 	case op.Kind == workload.Decr:
 		by = -by

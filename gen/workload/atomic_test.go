@@ -9,14 +9,14 @@ import (
 
 // Batches have every class, and up to three names. A look shows all that they write, and nothing else writes that, names aside.
 func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
-	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{1, 1, 1, 1, 1, 1}, Reads: 30, Atomic: 50, OpsPerKeyRotation: 1000})
+	w, err := New(Config{Seed: 1, KeysPerClass: 5, ZipfExponent: 1.1, Mix: ClassMix{1, 1, 1, 1, 1, 1}, ReadPercent: 30, AtomicBatchPercent: 50, OpsPerKeyRotation: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ops, claims := map[string]bool{}, map[int]bool{}
 	for i := range uint64(5000) {
-		op := w.At(i)
-		if op.Lines == nil && op.Class != Handle && strings.HasPrefix(op.Key, "b") {
+		op := w.OpAt(i)
+		if op.BatchLines == nil && op.Class != Handle && strings.HasPrefix(op.Key, "b") {
 			t.Fatalf("%v %s is written alone", op.Class, op.Key)
 		}
 		if op.Kind != Batch {
@@ -26,10 +26,10 @@ func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
 		if bytes.Contains(op.Request.Body, []byte("handle.put")) && !op.batch.ClaimsUniqueHandle {
 			t.Fatalf("a router may repeat %s after its names are released", op.Request.Body)
 		}
-		look := BatchGroup(op.Key).ReadAll().Lines
-		for _, l := range op.Lines {
+		look := RecordGroupKey(op.Key).ReadAllOp().BatchLines
+		for _, l := range op.BatchLines {
 			class, _, _, err := l.AsSingleOp()
-			shown := slices.ContainsFunc(look, func(read Line) bool { return read.Class == class.String() && read.Key == l.Key })
+			shown := slices.ContainsFunc(look, func(read BatchLine) bool { return read.Class == class.String() && read.Key == l.Key })
 			order := l.Key == op.Key+"-"+l.Claimant
 			if ops[l.Op] = true; err != nil || !shown && !order && l.IfMatch == "" {
 				t.Fatalf("no look shows %+v: %v", l, err)
@@ -42,7 +42,7 @@ func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
 }
 
 func TestAgain_IsOfBatchesThatClaim(t *testing.T) {
-	closes, opens := BatchSpec{Group: "b", Receipt: "r", Increment: 1, CloseUser: "ab"}.Op(), BatchSpec{Group: "b", Receipt: "r", Increment: 1, OpenUser: "ab"}.Op()
+	closes, opens := BatchSpec{Group: "b", UniqueTag: "r", CounterIncrement: 1, UserToDelete: "ab"}.BuildOp(), BatchSpec{Group: "b", UniqueTag: "r", CounterIncrement: 1, UserToCreate: "ab"}.BuildOp()
 	if _, is := closes.RetryBatch(); is {
 		t.Error("a batch that claims nothing is repeated")
 	}

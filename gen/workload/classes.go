@@ -13,15 +13,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Class is a type of record that the workload can write. Add new constants at the end, because their order determines
+// DataClass is a type of record that the workload can write. Add new constants at the end, because their order determines
 // which operations a random seed yields.
 //
 // Stock (inventory) records are omitted, because a buyer's requests depend on earlier responses. Packages lab/nemesis
 // and lab/sale generate those.
-type Class uint8
+type DataClass uint8
 
 const (
-	Counter Class = iota
+	Counter DataClass = iota
 	Profile
 	Tags
 	Prefs
@@ -30,83 +30,83 @@ const (
 	numClasses // number of classes
 )
 
-// Kind is what an operation does to its key.
-type Kind uint8
+// OpKind is what an operation does to its key.
+type OpKind uint8
 
 const (
-	Read Kind = iota
+	Read OpKind = iota
 	Incr
 	Decr
 	Put
-	Add
-	Remove
+	AddTag
+	RemoveTag
 	Patch
-	Claim
-	Splice
-	Release
+	ClaimHandle
+	SpliceText
+	ReleaseHandle
 	Delete
-	Batch // atomic batch; see Op.Lines
+	Batch // atomic batch; see Op.BatchLines
 )
 
 func kindNames() []string {
 	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete", "batch"}
 }
 
-// rules holds the functions that differ between data classes. buildWrite and matchesWrites are nil for handles (unique
+// classFuncs holds the functions that differ between data classes. buildWrite and matchesWrites are nil for handles (unique
 // names), whose writes go through one leader and are never merged.
-type rules struct {
-	class region.Class
-	draw  func(*Workload, *Op)                             // sets the operation's kind and request to a random write
-	mark  func(key string, m Mark) (Kind, request.Request) // builds the request that writes a payload to a key
-	holds func(a request.Response, marks []Mark) bool      // reports whether a read shows exactly the given writes
+type classFuncs struct {
+	class           region.Class
+	fillRandomWrite func(*Workload, *Op)                                       // sets the operation's kind and request to a random write
+	buildWrite      func(key string, m WritePayload) (OpKind, request.Request) // builds the request that writes a payload to a key
+	matchesWrites   func(a request.Response, marks []WritePayload) bool        // reports whether a read shows exactly the given writes
 }
 
-func (c Class) rules() rules {
-	return [numClasses]rules{
-		Counter: {region.Counter, (*Workload).drawCounter, markCounter, counterHolds},
-		Profile: {region.Profile, (*Workload).drawProfile, markProfile, profileHolds},
-		Tags:    {region.Tags, (*Workload).drawTags, markTags, tagsHold},
-		Prefs:   {region.Prefs, (*Workload).drawPrefs, markPrefs, prefsHold},
-		Handle:  {region.Handle, (*Workload).drawHandle, nil, nil},
-		Text:    {region.Text, (*Workload).drawSplice, markText, textHolds},
+func (c DataClass) funcs() classFuncs {
+	return [numClasses]classFuncs{
+		Counter: {region.Counter, (*Workload).fillRandomCounterWrite, buildCounterWrite, counterMatchesWrites},
+		Profile: {region.Profile, (*Workload).fillRandomProfileWrite, buildProfileWrite, profileMatchesWrites},
+		Tags:    {region.Tags, (*Workload).fillRandomTagsWrite, buildTagsWrite, tagsMatchWrites},
+		Prefs:   {region.Prefs, (*Workload).fillRandomPrefsWrite, buildPrefsWrite, prefsMatchWrites},
+		Handle:  {region.Handle, (*Workload).fillRandomHandleWrite, nil, nil},
+		Text:    {region.Text, (*Workload).fillRandomTextEdit, buildTextWrite, textMatchesWrites},
 	}[c]
 }
 
 const (
-	maxIncrement          = 10 // largest amount of one counter increment or decrement
-	vocabularySize        = 32 // number of distinct tags, and of distinct field names in preferences records
-	claimants             = 100
-	claimantsWithReleases = 3 // number of users competing for handles if Config.ReleaseHandles is set; few, so that releases often succeed
+	maxIncrement              = 10 // largest amount of one counter increment or decrement
+	distinctTagsAndFields     = 32 // number of distinct tags, and of distinct field names in preferences records
+	claimantCount             = 100
+	claimantCountWithReleases = 3 // number of users competing for handles if Config.ReleaseHandles is set; few, so that releases often succeed
 )
 
-func (w *Workload) drawHandle(op *Op) {
-	among := claimants
-	if w.cfg.Releases {
-		among = claimantsWithReleases
+func (w *Workload) fillRandomHandleWrite(op *Op) {
+	among := claimantCount
+	if w.cfg.ReleaseHandles {
+		among = claimantCountWithReleases
 	}
 	op.Claimant = "user:" + strconv.Itoa(w.rand.IntN(among))
-	op.Kind, op.Request = Claim, request.Claim(op.Key, op.Claimant)
-	if w.cfg.Releases && w.rand.IntN(4) == 0 {
-		op.Kind, op.Request = Release, request.Release(op.Key, op.Claimant)
+	op.Kind, op.Request = ClaimHandle, request.Claim(op.Key, op.Claimant)
+	if w.cfg.ReleaseHandles && w.rand.IntN(4) == 0 {
+		op.Kind, op.Request = ReleaseHandle, request.Release(op.Key, op.Claimant)
 	}
 }
 
-// drawCounter makes op an increment or, one time in five, a decrement.
-func (w *Workload) drawCounter(op *Op) {
+// fillRandomCounterWrite makes op an increment or, one time in five, a decrement.
+func (w *Workload) fillRandomCounterWrite(op *Op) {
 	op.Kind = Incr
 	sign := int64(1)
 	if w.rand.IntN(5) == 0 {
 		op.Kind, sign = Decr, -1
 	}
-	op.Amount = 1 + w.rand.Int64N(maxIncrement)
-	op.Request = request.Add(op.Key, sign*op.Amount)
+	op.CounterAmount = 1 + w.rand.Int64N(maxIncrement)
+	op.Request = request.Add(op.Key, sign*op.CounterAmount)
 }
 
-func markCounter(key string, m Mark) (Kind, request.Request) {
+func buildCounterWrite(key string, m WritePayload) (OpKind, request.Request) {
 	return Incr, request.Add(key, m.Increment)
 }
 
-func counterHolds(a request.Response, marks []Mark) bool {
+func counterMatchesWrites(a request.Response, marks []WritePayload) bool {
 	var sum int64
 	for _, m := range marks {
 		sum += m.Increment
@@ -114,43 +114,45 @@ func counterHolds(a request.Response, marks []Mark) bool {
 	return cmp.Or(string(a.Value), "0") == strconv.FormatInt(sum, 10)
 }
 
-func (w *Workload) drawProfile(op *Op) {
+func (w *Workload) fillRandomProfileWrite(op *Op) {
 	op.Kind, op.Request = Put, request.PutProfile(op.Key, fmt.Appendf(nil, `{"name":"user %d","bio":"%016x%016x","revision":%d}`,
 		w.rand.IntN(1_000_000), w.rand.Uint64(), w.rand.Uint64(), op.Index))
 }
 
-func markProfile(key string, m Mark) (Kind, request.Request) {
-	return Put, request.PutProfile(key, strconv.AppendQuote(nil, m.Token))
+func buildProfileWrite(key string, m WritePayload) (OpKind, request.Request) {
+	return Put, request.PutProfile(key, strconv.AppendQuote(nil, m.UniqueValue))
 }
 
-func profileHolds(a request.Response, marks []Mark) bool {
+func profileMatchesWrites(a request.Response, marks []WritePayload) bool {
 	if len(marks) == 0 {
 		return a.Value == nil
 	}
-	return string(a.Value) == strconv.Quote(marks[len(marks)-1].Token)
+	return string(a.Value) == strconv.Quote(marks[len(marks)-1].UniqueValue)
 }
 
-// drawTags makes op add a random tag or, one time in four, remove one. The tag to remove need not be in the set.
-func (w *Workload) drawTags(op *Op) {
+// fillRandomTagsWrite makes op add a random tag or, one time in four, remove one. The tag to remove need not be in the set.
+func (w *Workload) fillRandomTagsWrite(op *Op) {
 	remove := w.rand.IntN(4) == 0
-	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabularySize))
-	op.Kind, op.Request = Add, request.AddTag(op.Key, tag)
+	tag := "tag-" + strconv.Itoa(w.rand.IntN(distinctTagsAndFields))
+	op.Kind, op.Request = AddTag, request.AddTag(op.Key, tag)
 	if remove {
-		op.Kind, op.Request = Remove, request.RemoveTag(op.Key, tag)
+		op.Kind, op.Request = RemoveTag, request.RemoveTag(op.Key, tag)
 	}
 }
 
-func markTags(key string, m Mark) (Kind, request.Request) { return Add, request.AddTag(key, m.Token) }
+func buildTagsWrite(key string, m WritePayload) (OpKind, request.Request) {
+	return AddTag, request.AddTag(key, m.UniqueValue)
+}
 
-func tagsHold(a request.Response, marks []Mark) bool {
-	want := tokens(marks)
+func tagsMatchWrites(a request.Response, marks []WritePayload) bool {
+	want := payloadValues(marks)
 	slices.Sort(want)
 	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
 }
 
-// drawPrefs makes op set one field to a unique value or, one time in eight, remove the field.
-func (w *Workload) drawPrefs(op *Op) {
-	field := w.rand.IntN(vocabularySize)
+// fillRandomPrefsWrite makes op set one field to a unique value or, one time in eight, remove the field.
+func (w *Workload) fillRandomPrefsWrite(op *Op) {
+	field := w.rand.IntN(distinctTagsAndFields)
 	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
 	if w.rand.IntN(8) == 0 {
 		patch = fmt.Appendf(patch[:0], `{"field-%d":null}`, field)
@@ -158,25 +160,25 @@ func (w *Workload) drawPrefs(op *Op) {
 	op.Kind, op.Request = Patch, request.PatchPrefs(op.Key, patch)
 }
 
-func markPrefs(key string, m Mark) (Kind, request.Request) {
-	return Patch, request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, m.Field, m.Token))
+func buildPrefsWrite(key string, m WritePayload) (OpKind, request.Request) {
+	return Patch, request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, m.PrefsField, m.UniqueValue))
 }
 
-func prefsHold(a request.Response, marks []Mark) bool {
+func prefsMatchWrites(a request.Response, marks []WritePayload) bool {
 	got, want := map[string]string{}, map[string]string{}
 	for _, m := range marks {
-		want[m.Field] = m.Token
+		want[m.PrefsField] = m.UniqueValue
 	}
 	return (a.Value == nil || json.Unmarshal(a.Value, &got) == nil) && maps.Equal(got, want)
 }
 
-// markText returns a request that inserts the payload's value at the start of a text record.
-func markText(key string, m Mark) (Kind, request.Request) {
-	return Splice, request.Splice(key, request.Edit{Insert: m.Token})
+// buildTextWrite returns a request that inserts the payload's value at the start of a text record.
+func buildTextWrite(key string, m WritePayload) (OpKind, request.Request) {
+	return SpliceText, request.Splice(key, request.Edit{Insert: m.UniqueValue})
 }
 
-func textHolds(a request.Response, marks []Mark) bool {
-	want := tokens(marks)
+func textMatchesWrites(a request.Response, marks []WritePayload) bool {
+	want := payloadValues(marks)
 	slices.Reverse(want)
 	return a.Text == strings.Join(want, "")
 }

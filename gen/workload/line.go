@@ -11,23 +11,23 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Line is one JSON line in the body of a multi-record request. In an atomic batch it describes a write, and Op is set.
+// BatchLine is one JSON line in the body of a multi-record request. In an atomic batch it describes a write, and Op is set.
 // In POST /read it names a record to read, and Class is set.
-type Line struct {
-	Op       string          `json:"op,omitempty"`
-	Class    string          `json:"class,omitempty"`
-	Key      string          `json:"key"`
-	By       int64           `json:"by,omitempty"`
-	Tag      string          `json:"tag,omitempty"`
-	Value    json.RawMessage `json:"value,omitempty"`
-	Insert   string          `json:"insert,omitempty"`
-	Claimant string          `json:"claimant,omitempty"`
-	IfMatch  string          `json:"if_match,omitempty"`
+type BatchLine struct {
+	Op          string          `json:"op,omitempty"`
+	Class       string          `json:"class,omitempty"`
+	Key         string          `json:"key"`
+	IncrementBy int64           `json:"by,omitempty"`
+	Tag         string          `json:"tag,omitempty"`
+	Value       json.RawMessage `json:"value,omitempty"`
+	InsertText  string          `json:"insert,omitempty"`
+	Claimant    string          `json:"claimant,omitempty"`
+	IfMatch     string          `json:"if_match,omitempty"`
 }
 
 // AsSingleOp returns the data class, kind and request body of the standalone operation that is equivalent to this batch
 // line.
-func (l Line) AsSingleOp() (class Class, kind Kind, arg []byte, err error) {
+func (l BatchLine) AsSingleOp() (class DataClass, kind OpKind, arg []byte, err error) {
 	if l.Op == "" {
 		err = class.UnmarshalText([]byte(l.Class))
 		return class, Read, nil, err
@@ -47,28 +47,28 @@ func (l Line) AsSingleOp() (class Class, kind Kind, arg []byte, err error) {
 }
 
 // UsesHandle reports whether the batch line claims or releases a handle (unique name).
-func (l Line) UsesHandle() bool { return l.Claimant != "" }
+func (l BatchLine) UsesHandle() bool { return l.Claimant != "" }
 
-func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
+func jsonString(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
 
-// multiLineOp returns an operation that sends the given batch lines in one request. Depending on kind, it is an atomic
+// newMultiRecordOp returns an operation that sends the given batch lines in one request. Depending on kind, it is an atomic
 // batch or a multi-record read.
-func multiLineOp(kind Kind, c BatchGroup, lines []Line) Op {
+func newMultiRecordOp(kind OpKind, c RecordGroupKey, lines []BatchLine) Op {
 	var body bytes.Buffer
 	for _, l := range lines {
 		_ = json.NewEncoder(&body).Encode(l) // cannot fail: l.Value is valid JSON
 	}
-	op := Op{Class: Tags, Kind: kind, Key: string(c), Lines: lines, Request: request.Atomic(body.Bytes())}
+	op := Op{Class: Tags, Kind: kind, Key: string(c), BatchLines: lines, Request: request.Atomic(body.Bytes())}
 	if kind == Read {
 		op.Request = request.ReadMany(body.Bytes())
 	}
 	return op
 }
 
-// CombineResponse converts the newline-delimited response to a multi-record request into one JSON object. For an atomic
+// CombineResponseLines converts the newline-delimited response to a multi-record request into one JSON object. For an atomic
 // batch it returns the last line, whose version vector includes all the batch's writes. For a read it returns an object
 // with all lines in the array "lines".
-func CombineResponse(kind Kind, status int, body []byte) (int, []byte) {
+func CombineResponseLines(kind OpKind, status int, body []byte) (int, []byte) {
 	switch {
 	case kind == Read && status == http.StatusNotFound: // an older server without POST /read responds 404; count that as unavailable
 		return http.StatusServiceUnavailable, body

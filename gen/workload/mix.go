@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Mix holds a weight for each data class, which determines its share of the generated operations.
-type Mix [numClasses]int
+// ClassMix holds a weight for each data class, which determines its share of the generated operations.
+type ClassMix [numClasses]int
 
 // DefaultMix is the default share of operations for each data class. It omits handles (unique names): claiming one
 // needs a round trip between regions, so it says little about the local write path.
@@ -19,40 +19,40 @@ const DefaultMix = "counter=50,profile=20,tags=15,prefs=15"
 const MixWithHandles = "counter=45,profile=20,tags=15,prefs=15,handle=5"
 
 // ParseMix parses weights of data classes, such as "counter=50,profile=20". A class that is not listed gets weight 0.
-func ParseMix(text string) (Mix, error) {
-	var mix Mix
+func ParseMix(text string) (ClassMix, error) {
+	var mix ClassMix
 	for part := range strings.SplitSeq(text, ",") {
 		name, number, _ := strings.Cut(strings.TrimSpace(part), "=")
-		class := slices.Index(Names(Classes()), name)
+		class := slices.Index(ClassNames(Classes()), name)
 		share, err := strconv.ParseUint(number, 10, 31)
 		if class < 0 || err != nil {
-			return Mix{}, fmt.Errorf("mix: %q is not a share: write CLASS=NUMBER with a class of %s",
-				part, JoinNames(Classes()))
+			return ClassMix{}, fmt.Errorf("mix: %q is not a share: write CLASS=NUMBER with a class of %s",
+				part, JoinClassNames(Classes()))
 		}
 		mix[class] = int(share)
 	}
-	if mix.total() == 0 {
-		return Mix{}, fmt.Errorf("mix: %q has no operations: give at least one class a share above 0", text)
+	if mix.totalWeight() == 0 {
+		return ClassMix{}, fmt.Errorf("mix: %q has no operations: give at least one class a share above 0", text)
 	}
 	return mix, nil
 }
 
 // String formats the mix in the syntax that ParseMix reads.
-func (m Mix) String() string {
+func (m ClassMix) String() string {
 	var parts []string
 	for class, share := range m {
 		if share > 0 {
-			parts = append(parts, fmt.Sprintf("%v=%d", Class(class), share))
+			parts = append(parts, fmt.Sprintf("%v=%d", DataClass(class), share))
 		}
 	}
 	return strings.Join(parts, ",")
 }
 
 // MarshalText writes the mix as String does.
-func (m Mix) MarshalText() ([]byte, error) { return []byte(m.String()), nil }
+func (m ClassMix) MarshalText() ([]byte, error) { return []byte(m.String()), nil }
 
 // UnmarshalText reads what MarshalText wrote.
-func (m *Mix) UnmarshalText(text []byte) error {
+func (m *ClassMix) UnmarshalText(text []byte) error {
 	mix, err := ParseMix(string(text))
 	if err == nil {
 		*m = mix
@@ -60,7 +60,7 @@ func (m *Mix) UnmarshalText(text []byte) error {
 	return err
 }
 
-func (m Mix) total() int {
+func (m ClassMix) totalWeight() int {
 	sum := 0
 	for _, share := range m {
 		sum += share
@@ -68,12 +68,12 @@ func (m Mix) total() int {
 	return sum
 }
 
-// pick maps a number n, from 0 to below the total weight, to a data class. A uniformly random n selects each class in
+// pickClass maps a number n, from 0 to below the total weight, to a data class. A uniformly random n selects each class in
 // proportion to its weight.
-func (m Mix) pick(n int) Class {
+func (m ClassMix) pickClass(n int) DataClass {
 	for class, share := range m {
 		if n < share {
-			return Class(class)
+			return DataClass(class)
 		}
 		n -= share
 	}

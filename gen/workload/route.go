@@ -9,29 +9,29 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Route selects the API route through which a record is read. Every response is converted to that of a single GET, so
+// ReadRoute selects the API route through which a record is read. Every response is converted to that of a single GET, so
 // the checker applies the same guarantees to all routes.
-type Route uint8
+type ReadRoute uint8
 
 const (
-	ViaGet            Route = iota // GET /{class}/{key}
-	ViaMultiRead                   // POST /read, requesting the same key in every data class
-	ViaPrefixList                  // GET /{class}, with the key as the prefix
-	ViaDescendingList              // GET /{class}, in descending order from just after the key
+	ViaGet            ReadRoute = iota // GET /{class}/{key}
+	ViaMultiRead                       // POST /read, requesting the same key in every data class
+	ViaPrefixList                      // GET /{class}, with the key as the prefix
+	ViaDescendingList                  // GET /{class}, in descending order from just after the key
 	numRoutes
 )
 
-// RouteOf chooses the API route for operation n, round-robin. Handles (unique names) always use ViaGet, because that
+// ChooseReadRoute chooses the API route for operation n, round-robin. Handles (unique names) always use ViaGet, because that
 // route reads from the handle's leader.
-func RouteOf(n uint64, class Class, kind Kind) Route {
+func ChooseReadRoute(n uint64, class DataClass, kind OpKind) ReadRoute {
 	if kind != Read || class == Handle {
 		return ViaGet
 	}
-	return Route(n % uint64(numRoutes))
+	return ReadRoute(n % uint64(numRoutes))
 }
 
-// Request converts the GET request for a single record into an equivalent request on this route.
-func (r Route) Request(single request.Request, class Class, key string) request.Request {
+// ConvertRequest converts the GET request for a single record into an equivalent request on this route.
+func (r ReadRoute) ConvertRequest(single request.Request, class DataClass, key string) request.Request {
 	other := single
 	switch r {
 	case ViaPrefixList:
@@ -51,14 +51,14 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 
 // ConvertResponse converts a response on route r into the response of a single GET. A record that is missing from a
 // list gets status 404.
-func (r Route) ConvertResponse(status int, body []byte, class Class, key string) (int, []byte) {
+func (r ReadRoute) ConvertResponse(status int, body []byte, class DataClass, key string) (int, []byte) {
 	switch {
 	case r != ViaGet && status == http.StatusNotFound: // an older server without this route responds 404; count that as unavailable
 		return http.StatusServiceUnavailable, body
 	case r == ViaGet || status != http.StatusOK:
 		return status, body
 	case r != ViaMultiRead:
-		return firstItem(body, key)
+		return firstListItemAsResponse(body, key)
 	}
 	var line struct{ Status int }
 	lines := bytes.Split(bytes.TrimSpace(body), []byte{'\n'})
@@ -68,9 +68,9 @@ func (r Route) ConvertResponse(status int, body []byte, class Class, key string)
 	return line.Status, lines[class]
 }
 
-// firstItem converts a page of a list response into the status and body of a GET for key. If the page's first item has
+// firstListItemAsResponse converts a page of a list response into the status and body of a GET for key. If the page's first item has
 // that key, it returns the item with the page's version vector. Otherwise the status is 404.
-func firstItem(body []byte, key string) (int, []byte) {
+func firstListItemAsResponse(body []byte, key string) (int, []byte) {
 	var page struct {
 		Items  []json.RawMessage
 		Vector string `json:"version_vector"`

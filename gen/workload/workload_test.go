@@ -20,7 +20,7 @@ func newWorkload(t *testing.T, change func(*Config)) *Workload {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := Config{Seed: 42, Keys: 10_000_000, Zipf: 1.1, Mix: mix, Reads: 10, Prefix: "g42-"}
+	cfg := Config{Seed: 42, KeysPerClass: 10_000_000, ZipfExponent: 1.1, Mix: mix, ReadPercent: 10, KeyPrefix: "g42-"}
 	if change != nil {
 		change(&cfg)
 	}
@@ -33,7 +33,7 @@ func newWorkload(t *testing.T, change func(*Config)) *Workload {
 
 func write(out io.Writer, op Op) {
 	fmt.Fprintf(out, "%d %v %d %s %d %s %s %s\n",
-		op.Index, op.Class, op.Kind, op.Key, op.Amount, op.Request.Method, op.Request.Path, op.Request.Body)
+		op.Index, op.Class, op.Kind, op.Key, op.CounterAmount, op.Request.Method, op.Request.Path, op.Request.Body)
 }
 
 // The digest is part of the format: tallies and reports name a run by its seed,
@@ -42,7 +42,7 @@ func TestWorkload_SameBytesForASeed(t *testing.T) {
 	const want = "adffbb857b84fa6f22d20dd8ad1fa1fa52008e9518a9e3cabce15d8150e455af"
 	w, digest := newWorkload(t, nil), sha256.New()
 	for i := range uint64(10_000) {
-		write(digest, w.At(i))
+		write(digest, w.OpAt(i))
 	}
 	if got := hex.EncodeToString(digest.Sum(nil)); got != want {
 		t.Errorf("the first 10,000 operations of seed 42: got digest %s, want %s", got, want)
@@ -72,7 +72,7 @@ func TestWorkload_OperationDependsOnSeedAndIndexOnly(t *testing.T) {
 
 func text(w *Workload, i int) string {
 	var b strings.Builder
-	write(&b, w.At(uint64(i)))
+	write(&b, w.OpAt(uint64(i)))
 	return b.String()
 }
 
@@ -82,16 +82,16 @@ func TestWorkload_MixAndReads(t *testing.T) {
 	var count [numClasses]float64
 	reads := 0.0
 	for i := range uint64(n) {
-		op := w.At(i)
+		op := w.OpAt(i)
 		count[op.Class]++
 		if op.Kind == Read {
 			reads++
 		}
 	}
 	for class, share := range w.cfg.Mix {
-		want := float64(share) / float64(w.cfg.Mix.total())
+		want := float64(share) / float64(w.cfg.Mix.totalWeight())
 		if got := count[class] / n; math.Abs(got-want) > 0.01 {
-			t.Errorf("%v: got a share of %.3f, want %.3f", Class(class), got, want)
+			t.Errorf("%v: got a share of %.3f, want %.3f", DataClass(class), got, want)
 		}
 	}
 	if got := reads / n; math.Abs(got-0.10) > 0.01 {
@@ -101,18 +101,18 @@ func TestWorkload_MixAndReads(t *testing.T) {
 
 // One write to a handle in four is a release, by somebody who may have claimed it.
 func TestWorkload_Releases(t *testing.T) {
-	w := newWorkload(t, func(c *Config) { c.Mix, c.Reads, c.Releases = Mix{Handle: 1}, 0, true })
+	w := newWorkload(t, func(c *Config) { c.Mix, c.ReadPercent, c.ReleaseHandles = ClassMix{Handle: 1}, 0, true })
 	const n = 10_000
 	claims, releases := map[string]int{}, map[string]int{}
 	for i := range uint64(n) {
-		if op := w.At(i); op.Kind == Release {
+		if op := w.OpAt(i); op.Kind == ReleaseHandle {
 			releases[op.Claimant]++
 		} else {
 			claims[op.Claimant]++
 		}
 	}
 	for who, claimed := range claims {
-		if share := float64(releases[who]) / float64(claimed); len(claims) != claimantsWithReleases || math.Abs(share-1.0/3) > 0.05 {
+		if share := float64(releases[who]) / float64(claimed); len(claims) != claimantCountWithReleases || math.Abs(share-1.0/3) > 0.05 {
 			t.Errorf("%s of %d has %d claims and %d releases", who, len(claims), claimed, releases[who])
 		}
 	}
@@ -127,7 +127,7 @@ func TestWorkload_ZipfShape(t *testing.T) {
 	expected := masses(bounds, exponent)
 	observed := make([]float64, len(bounds))
 	for i := range uint64(samples) {
-		rank, err := strconv.Atoi(strings.TrimPrefix(w.At(i).Key, "g42-"))
+		rank, err := strconv.Atoi(strings.TrimPrefix(w.OpAt(i).Key, "g42-"))
 		if err != nil || rank < 1 || rank > keys {
 			t.Fatalf("operation %d: rank %d out of range (%v)", i, rank, err)
 		}
@@ -195,7 +195,7 @@ func TestMix_TextReadsBack(t *testing.T) {
 	if want.String() != "counter=50,tags=1" {
 		t.Errorf("got %q, want counter=50,tags=1", want)
 	}
-	var got Mix
+	var got ClassMix
 	if err := got.UnmarshalText([]byte(want.String())); err != nil || got != want {
 		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
@@ -206,16 +206,16 @@ func TestClasses_AreThoseOfRegions(t *testing.T) {
 		if of == region.Stock { // see Class
 			continue
 		}
-		var c Class
+		var c DataClass
 		if err := c.UnmarshalText([]byte(of.String())); err != nil {
 			t.Fatalf("%v: add it to classes.go", err)
 		}
-		if c != Handle && !slices.Contains(Mergeable(), c) {
+		if c != Handle && !slices.Contains(MergeableClasses(), c) {
 			t.Errorf("%v has no marks: experiments would leave it out", c)
 		}
-		w := newWorkload(t, func(cfg *Config) { cfg.Mix, cfg.Reads = Mix{}, 0; cfg.Mix[c] = 1 })
+		w := newWorkload(t, func(cfg *Config) { cfg.Mix, cfg.ReadPercent = ClassMix{}, 0; cfg.Mix[c] = 1 })
 		for i := range uint64(100) {
-			if op := w.At(i); op.Kind.String() == "read" || !strings.HasPrefix(op.Request.Path, "/"+of.String()+"/") {
+			if op := w.OpAt(i); op.Kind.String() == "read" || !strings.HasPrefix(op.Request.Path, "/"+of.String()+"/") {
 				t.Fatalf("%v draws %+v, want a write to it", c, op)
 			}
 		}
@@ -224,12 +224,12 @@ func TestClasses_AreThoseOfRegions(t *testing.T) {
 
 func TestClass_TextReadsBack(t *testing.T) {
 	for _, want := range Classes() {
-		var got Class
+		var got DataClass
 		if err := got.UnmarshalText([]byte(want.String())); err != nil || got != want {
 			t.Errorf("got %v, %v; want %v", got, err, want)
 		}
 	}
-	var none Class
+	var none DataClass
 	if err := none.UnmarshalText([]byte("moon")); err == nil || !strings.Contains(err.Error(), "counter, profile") {
 		t.Errorf("got %v, want the classes named", err)
 	}
@@ -238,14 +238,14 @@ func TestClass_TextReadsBack(t *testing.T) {
 func TestNew_RefusesBadConfig(t *testing.T) {
 	good := newWorkload(t, nil).cfg
 	for name, change := range map[string]func(*Config){
-		"no keys":     func(c *Config) { c.Keys = 0 },
-		"zipf 1":      func(c *Config) { c.Zipf = 1 },
-		"zipf NaN":    func(c *Config) { c.Zipf = math.NaN() },
-		"no mix":      func(c *Config) { c.Mix = Mix{} },
-		"reads 101":   func(c *Config) { c.Reads = 101 },
-		"long prefix": func(c *Config) { c.Prefix = strings.Repeat("x", 129) },
-		"no UTF-8":    func(c *Config) { c.Prefix = "\xff" },
-		"control":     func(c *Config) { c.Prefix = "a\nb" },
+		"no keys":     func(c *Config) { c.KeysPerClass = 0 },
+		"zipf 1":      func(c *Config) { c.ZipfExponent = 1 },
+		"zipf NaN":    func(c *Config) { c.ZipfExponent = math.NaN() },
+		"no mix":      func(c *Config) { c.Mix = ClassMix{} },
+		"reads 101":   func(c *Config) { c.ReadPercent = 101 },
+		"long prefix": func(c *Config) { c.KeyPrefix = strings.Repeat("x", 129) },
+		"no UTF-8":    func(c *Config) { c.KeyPrefix = "\xff" },
+		"control":     func(c *Config) { c.KeyPrefix = "a\nb" },
 	} {
 		cfg := good
 		change(&cfg)
@@ -257,12 +257,12 @@ func TestNew_RefusesBadConfig(t *testing.T) {
 
 func BenchmarkWorkload(b *testing.B) {
 	mix, _ := ParseMix(DefaultMix)
-	w, err := New(Config{Seed: 1, Keys: 10_000_000, Zipf: 1.1, Mix: mix, Prefix: "g1-"})
+	w, err := New(Config{Seed: 1, KeysPerClass: 10_000_000, ZipfExponent: 1.1, Mix: mix, KeyPrefix: "g1-"})
 	if err != nil {
 		b.Fatal(err)
 	}
 	b.ReportAllocs()
 	for i := uint64(0); b.Loop(); i++ {
-		w.At(i)
+		w.OpAt(i)
 	}
 }

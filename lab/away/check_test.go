@@ -29,7 +29,7 @@ func newStage(t *testing.T) *stage {
 		t.Fatal(err)
 	}
 	s.load = gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 200, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: "loss-"},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 200, ZipfExponent: 1.1, Mix: mix, ReadPercent: 30, KeyPrefix: "loss-"},
 		OpsPerSecond: 300, Duration: time.Second, Targets: gen.RegionEndpoints(s.Topology), Regions: gen.RegionEndpoints(s.Topology),
 	}
 	if s.recording, err = gen.StartRecording(s.dir, s.load); err != nil {

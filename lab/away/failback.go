@@ -104,8 +104,8 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 // -subjects sets the number of keys.
 func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
 	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
-	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
-	load.Workload.Zipf = 1.01 // a low exponent spreads the writes over many keys
+	load.Workload.Seed, load.Workload.KeysPerClass, load.Workload.ReadPercent = w.Seed()+seed, uint64(w.Int("subjects")), 0
+	load.Workload.ZipfExponent = 1.01 // a low exponent spreads the writes over many keys
 	load.OpsPerSecond, load.Duration = max(1, float64(n)/within.Seconds()), within
 	load.Targets = slices.DeleteFunc(gen.RegionEndpoints(w.Topology), func(r gen.Endpoint) bool { return !slices.Contains(regions, r.Name) })
 	return load
@@ -183,7 +183,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Caption: "Reads while it lacked some of what there was at its start, and after. Elsewhere: the router went to another region.",
 		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
-	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.Names(workload.DefaultClasses())...)}
+	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.ClassNames(workload.DefaultClasses())...)}
 	left := experiment.PropertiesTable("readiness guard")
 	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {

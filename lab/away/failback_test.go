@@ -65,7 +65,7 @@ func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 func TestReads_AreOfTheRegionItself(t *testing.T) {
 	started := time.Now()
 	h := &history.History{Header: history.Header{StartedAt: started.Add(-time.Minute)}}
-	add := func(at int, place, by string, kind workload.Kind, outcome measure.Outcome, value int, vector string) {
+	add := func(at int, place, by string, kind workload.OpKind, outcome measure.Outcome, value int, vector string) {
 		end := int64(60+at) * int64(time.Second)
 		h.Records = append(h.Records, history.Record{
 			StartNanos: end - 1, EndNanos: end, Target: place, ServedBy: by, Class: workload.Counter, Key: "k", Kind: kind, Outcome: outcome,
@@ -85,7 +85,7 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 		TimeToFirstRead: 2 * time.Second,
 		DuringCatchUp:   ReadCounts{Served: 2, Stale: 1, Refused: 1, ServedElsewhere: 1, NoResponse: 1},
 		AfterCatchUp:    ReadCounts{Served: 1},
-		Stale:           map[workload.Class]int{workload.Counter: 1},
+		Stale:           map[workload.DataClass]int{workload.Counter: 1},
 	}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Error(diff, err)

@@ -152,7 +152,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 func lossLoads(w *experiment.World, fault string) []gen.Config {
 	routers := w.LoadConfig("loss-"+fault, workload.MixWithHandles)
 	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
-	alone.Targets, alone.Regions, alone.Workload.Reads = gen.RegionEndpoints(w.Topology), nil, 0
+	alone.Targets, alone.Regions, alone.Workload.ReadPercent = gen.RegionEndpoints(w.Topology), nil, 0
 	alone.OpsPerSecond, alone.AckLevel = float64(50*len(alone.Targets)), ackLocal
 	both := alone
 	both.Workload.Mix, both.AckLevel = w.LoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, ackPeer

@@ -62,7 +62,7 @@ func TestLosses_Count(t *testing.T) {
 		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
 	of := func(seconds int, by, ack string) history.Record {
-		return history.Record{EndNanos: int64(seconds) * 1e9, ServedBy: by, AckLevel: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
+		return history.Record{EndNanos: int64(seconds) * 1e9, ServedBy: by, AckLevel: ack, Class: workload.Tags, Kind: workload.AddTag, Outcome: measure.OK}
 	}
 	f.countAcks(&history.History{
 		Header:  history.Header{StartedAt: begun, InitialLedgers: history.LedgersByRegion{"us": nil, "eu": nil}},

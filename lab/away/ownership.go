@@ -70,7 +70,7 @@ const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
-	load.OpsPerSecond, load.Workload.Releases = 150, true
+	load.OpsPerSecond, load.Workload.ReleaseHandles = 150, true
 	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
@@ -110,7 +110,7 @@ func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Ha
 			continue
 		}
 		asked[r.Key] = true
-		if r.Status == 201 || r.Kind == workload.Release && r.Status == 200 {
+		if r.Status == 201 || r.Kind == workload.ReleaseHandle && r.Status == 200 {
 			f.Writes++
 		}
 	}

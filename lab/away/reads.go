@@ -15,10 +15,10 @@ import (
 // Reads counts the reads sent to a recovering region. A read is stale if that region serves it and omits a write that
 // the other regions had applied before the restart. Later writes need not be visible yet.
 type Reads struct {
-	TimeToFirstRead time.Duration          `json:"first_ns"` // time from the restart until the region first served a read
-	DuringCatchUp   ReadCounts             `json:"before"`   // reads while the region was still applying its backlog
-	AfterCatchUp    ReadCounts             `json:"after"`
-	Stale           map[workload.Class]int `json:"stale"`
+	TimeToFirstRead time.Duration              `json:"first_ns"` // time from the restart until the region first served a read
+	DuringCatchUp   ReadCounts                 `json:"before"`   // reads while the region was still applying its backlog
+	AfterCatchUp    ReadCounts                 `json:"after"`
+	Stale           map[workload.DataClass]int `json:"stale"`
 }
 
 // ReadCounts counts reads by outcome.
@@ -36,7 +36,7 @@ const directEndpoint, routerEndpoint = victim + " itself", "the router near " + 
 // readLoad returns a load that reads the updated keys from the victim, both directly and through its router.
 func readLoad(w *experiment.World) gen.Config {
 	load := updateLoad(w, 3, 800, time.Second)
-	load.Workload.Reads, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
+	load.Workload.ReadPercent, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
 	for _, r := range w.Topology.Regions {
 		if r.Name == victim {
 			load.Targets = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
@@ -48,7 +48,7 @@ func readLoad(w *experiment.World) gen.Config {
 // countReads counts the reads in the client history h that were sent to the recovering region, by outcome and
 // staleness.
 func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
-	r := Reads{Stale: map[workload.Class]int{}}
+	r := Reads{Stale: map[workload.DataClass]int{}}
 	since := func(x *history.Record) time.Duration { return time.Duration(x.EndNanos) - f.HealedAt.Sub(h.StartedAt) }
 	at := func(x *history.Record) *ReadCounts {
 		if since(x) > f.CatchUpTime {

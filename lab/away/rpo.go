@@ -17,7 +17,7 @@ import (
 
 // WriteKind classifies a write by its class and acknowledgement level.
 type WriteKind struct {
-	Class workload.Class
+	Class workload.DataClass
 	Ack   string // value of the X-Ack header
 }
 
@@ -68,13 +68,13 @@ func (a Acks) ms() float64 { return 1000 * a.OldestLostAge.Seconds() }
 func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	type kept struct {
 		round  int
-		class  workload.Class
+		class  workload.DataClass
 		region string
 	}
 	all := map[kept]bool{}
 	for i := range h.Records {
 		r := &h.Records[i]
-		if r.Kind == workload.Read || r.Kind == workload.Remove || r.Outcome != measure.OK || r.Status == http.StatusConflict {
+		if r.Kind == workload.Read || r.Kind == workload.RemoveTag || r.Outcome != measure.OK || r.Status == http.StatusConflict {
 			continue
 		}
 		round := f.addAcks(h, r, Acks{Total: 1})

@@ -69,7 +69,7 @@ func Command() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.FloatFlag{Name: "rate", Value: 6000, Usage: "operations per second of all regions together, reads included", Validator: experiment.AtLeast(1.0)},
 			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: validateReads},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinNames(workload.Classes()), Validator: validateMix},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinClassNames(workload.Classes()), Validator: validateMix},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class", DefaultText: "10,000,000"},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each way is measured", Validator: experiment.AtLeast(1)},

@@ -116,7 +116,7 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
 		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
-		others.Workload.Keys, others.AckLevel = 1000, "peer"
+		others.Workload.KeysPerClass, others.AckLevel = 1000, "peer"
 		t.Check, err = w.RecordAndCheck(ctx, others, func(recording experiment.Recording) error {
 			_, err := recording.SendDuring(ctx, t.measure, others)
 			return err

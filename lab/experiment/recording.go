@@ -29,7 +29,7 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 		panic(err) // callers pass a constant mix
 	}
 	return gen.Config{
-		Workload:     workload.Config{Seed: w.Seed(), Keys: 10_000_000, Zipf: 1.1, Mix: shares, Reads: 20, Prefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
+		Workload:     workload.Config{Seed: w.Seed(), KeysPerClass: 10_000_000, ZipfExponent: 1.1, Mix: shares, ReadPercent: 20, KeyPrefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
 		OpsPerSecond: w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
 		Targets: gen.RouterEndpoints(w.Topology), Regions: gen.RegionEndpoints(w.Topology),
 	}

@@ -52,8 +52,8 @@ func (l Load) sampleInterval() time.Duration {
 func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Meter) error {
 	cfg := gen.Config{
 		Workload: workload.Config{
-			Seed: uint64(t.Load.Seed), Keys: 10_000, Zipf: Zipf, Mix: workload.Mix{workload.Counter: 1, workload.Profile: 1},
-			Reads: 50, Prefix: "probe-", // the probe shares no keys with the main load
+			Seed: uint64(t.Load.Seed), KeysPerClass: 10_000, ZipfExponent: Zipf, Mix: workload.ClassMix{workload.Counter: 1, workload.Profile: 1},
+			ReadPercent: 50, KeyPrefix: "probe-", // the probe shares no keys with the main load
 		},
 		OpsPerSecond: 100, Duration: min(10*time.Second, t.Load.Duration/3), Targets: gen.RegionEndpoints(world),
 	}

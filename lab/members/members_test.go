@@ -20,19 +20,19 @@ func TestRound_Look(t *testing.T) {
 	begun := time.Now().Round(0)
 	second := func(n int) time.Time { return begun.Add(time.Duration(n) * time.Second) }
 	h := &history.History{Header: history.Header{StartedAt: begun}}
-	add := func(sent int, took time.Duration, at, by string, class workload.Class, kind workload.Kind, outcome measure.Outcome) {
+	add := func(sent int, took time.Duration, at, by string, class workload.DataClass, kind workload.OpKind, outcome measure.Outcome) {
 		start := int64(second(sent).Sub(begun))
 		h.Records = append(h.Records, history.Record{StartNanos: start, EndNanos: start + int64(took), Target: at, ServedBy: by, Class: class, Kind: kind, Outcome: outcome})
 	}
 	add(1, 5*time.Millisecond, "us", "us", workload.Counter, workload.Incr, measure.OK)
-	add(2, 0, "us", "us", workload.Handle, workload.Claim, measure.OK)
+	add(2, 0, "us", "us", workload.Handle, workload.ClaimHandle, measure.OK)
 	add(3, 9*time.Millisecond, "us", "us", workload.Counter, workload.Read, measure.OK)
-	add(4, 9*time.Millisecond, "ap", "ap", workload.Tags, workload.Add, measure.OK)
+	add(4, 9*time.Millisecond, "ap", "ap", workload.Tags, workload.AddTag, measure.OK)
 	add(9, 2*time.Second, "us", "us", workload.Prefs, workload.Patch, measure.OK)
 	add(12, 0, "us", "", workload.Profile, workload.Put, measure.Unavailable)
-	add(13, 0, "us", "us", workload.Handle, workload.Claim, measure.Unavailable)
-	add(14, 0, "us", "us", workload.Handle, workload.Claim, measure.OK)
-	add(18, 0, "sa", "sa", workload.Tags, workload.Add, measure.OK)
+	add(13, 0, "us", "us", workload.Handle, workload.ClaimHandle, measure.Unavailable)
+	add(14, 0, "us", "us", workload.Handle, workload.ClaimHandle, measure.OK)
+	add(18, 0, "sa", "sa", workload.Tags, workload.AddTag, measure.OK)
 
 	r := &Round{LostRegion: "ap", Stages: []*Stage{{Begin: begun, End: second(10)}, {Begin: second(10), End: second(16)}, {Begin: second(16), End: second(20)}}}
 	r.analyseHistory(h, []string{"us"}, []string{"us", "sa"})

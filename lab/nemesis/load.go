@@ -107,7 +107,7 @@ func parseLoad(text string) (l load, err error) {
 
 // defaultMix returns a mix of all classes. Handles are overrepresented because their guarantee is the strictest.
 func defaultMix() string {
-	mix := workload.Mix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
+	mix := workload.ClassMix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
 	for class, share := range mix {
 		mix[class] = cmp.Or(share, 10)
 	}
@@ -137,8 +137,8 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 	}
 	routed := gen.Config{
 		Workload: workload.Config{
-			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries,
-			MaxPrefsFields: l.wide, Atomic: l.atomic,
+			Seed: l.seed, KeysPerClass: l.keys, ZipfExponent: 1.1, Mix: mix, ReadPercent: 35, KeyPrefix: keyPrefix, DeletablePercent: l.deletions, ExpiringPercent: l.expiries,
+			MaxPrefsFields: l.wide, AtomicBatchPercent: l.atomic,
 		},
 		OpsPerSecond: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
 		Targets: gen.RouterEndpoints(world), Regions: gen.RegionEndpoints(world), OtherTargetProbability: 0.2, SendMinVersionVector: true, VaryReadRoutes: true, AckLevel: l.ack, SessionsPerTarget: 4,
@@ -156,7 +156,7 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 			straight.RetryWindow = retryPeriod
 		}
 		if mixed {
-			straight.Workload.Expiries, straight.Workload.Atomic = 0, 0
+			straight.Workload.ExpiringPercent, straight.Workload.AtomicBatchPercent = 0, 0
 		}
 		loads = append(loads, straight)
 	}

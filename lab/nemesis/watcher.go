@@ -35,7 +35,7 @@ func (w write) String() string {
 // are skipped, because they may have reused a sequence number.
 func certainWrites(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
-		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.BatchLines, workload.Line.UsesHandle) {
+		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.BatchLines, workload.BatchLine.UsesHandle) {
 			continue
 		}
 		lines, err := r.SplitBatch()
@@ -59,7 +59,7 @@ func alwaysChanges(r history.Record) bool {
 	if r.Kind == workload.Patch {
 		return !bytes.Contains(r.RequestBody, []byte("null"))
 	}
-	return slices.Contains([]workload.Kind{workload.Incr, workload.Decr, workload.Put, workload.Add, workload.Delete}, r.Kind)
+	return slices.Contains([]workload.OpKind{workload.Incr, workload.Decr, workload.Put, workload.AddTag, workload.Delete}, r.Kind)
 }
 
 // mayBeDelayed reports whether the expiry of a write may have passed before its response. Such a write may change nothing.

@@ -29,7 +29,7 @@ func CRDT() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "crdt",
 		Usage: "fire the conflicting writes of lww at every class, and show what each keeps",
-		Help:  fmt.Sprintf(crdtHelp, workload.JoinNames(workload.Mergeable())),
+		Help:  fmt.Sprintf(crdtHelp, workload.JoinClassNames(workload.MergeableClasses())),
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "pairs", Value: 10_000, Usage: "of writes, for each class"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
@@ -39,7 +39,7 @@ func CRDT() experiment.Experiment {
 		Duration:             2 * time.Minute, ShortDuration: 25 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				classes := workload.Mergeable()
+				classes := workload.MergeableClasses()
 				f, err := runPairs(ctx, w, conflict.Config{
 					KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
 				}, classes, withoutFault)
@@ -80,7 +80,7 @@ const sampleRows = 10
 func (f *Finding) sampleTable() report.Table {
 	t := report.Table{
 		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", sampleRows),
-		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.Names(workload.Mergeable())...),
+		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.ClassNames(workload.MergeableClasses())...),
 	}
 	verdicts := f.Pairs[0].Verdicts
 	for i := range verdicts[:min(sampleRows, len(verdicts))] {

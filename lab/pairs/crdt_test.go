@@ -13,7 +13,7 @@ import (
 // each pair, the others both.
 func kept() *Finding {
 	f := &Finding{}
-	for _, class := range workload.Mergeable() {
+	for _, class := range workload.MergeableClasses() {
 		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
 		for i := range p.PairCount {
 			v := conflict.PairVerdict{RegionValues: []string{"x"}, WriteSurvived: [2]bool{class != workload.Profile, true}}

@@ -57,7 +57,7 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 				// With -running, several scenarios share one world, so each needs its own keys.
 				KeyPrefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
 				PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate"), SecondWriteDelay: s.Gap, CausallyOrdered: s.Causal, WriterRegions: []string{"us", skewedRegion},
-			}, []workload.Class{workload.Profile}, withoutFault)
+			}, []workload.DataClass{workload.Profile}, withoutFault)
 			measured = append(measured, s)
 			return err
 		})

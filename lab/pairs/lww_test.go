@@ -69,7 +69,7 @@ func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 }
 
 // nothing is a finding of what was not measured.
-func nothing(classes ...workload.Class) *Finding {
+func nothing(classes ...workload.DataClass) *Finding {
 	f := &Finding{Difference: "?"}
 	for _, class := range classes {
 		f.Pairs = append(f.Pairs, Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}}})
@@ -82,8 +82,8 @@ func TestRecords_OfNothingHoldNothing(t *testing.T) {
 		s.Finding = nothing(workload.Profile)
 		reporttest.WantAllBroken(t, lwwRecord([]Scenario{s}))
 	}
-	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.Mergeable()...)))
+	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.MergeableClasses()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{Relay: relay, Finding: nothing(workload.Mergeable()...)}}, silence))
+		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{Relay: relay, Finding: nothing(workload.MergeableClasses()...)}}, silence))
 	}
 }

@@ -41,7 +41,7 @@ type Outcome struct {
 
 // runPairs sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
 // The callback during must call its argument send, and may inject a fault around that call.
-func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
+func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, during func(send func()) error) (*Finding, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.RegionEndpoints(w.Topology)
 	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))
 	for i, class := range classes {

@@ -75,7 +75,7 @@ type BacklogSample struct {
 // measurePartition sends conflicting writes during a partition. The world must have no other load.
 func measurePartition(ctx context.Context, w *experiment.World) (f *PartitionResult, err error) {
 	f = &PartitionResult{Relay: w.Topology.Relay.Enabled, Duration: w.Duration("cut")}
-	classes := workload.Mergeable()
+	classes := workload.MergeableClasses()
 	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
 	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Duration, f.Relay)
 	f.Finding, err = runPairs(ctx, w, conflict.Config{

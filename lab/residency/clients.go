@@ -23,8 +23,8 @@ type route struct {
 
 // routes returns the API requests that take a key, including some malformed requests.
 func routes() (all []route) {
-	for _, class := range workload.Mergeable() {
-		_, example := class.Write("", workload.Mark{})
+	for _, class := range workload.MergeableClasses() {
+		_, example := class.BuildWrite("", workload.WritePayload{})
 		all = append(all, route{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
 			_, r := markedWrite(class, key, mark)
 			if class == workload.Profile {
@@ -53,9 +53,9 @@ func routes() (all []route) {
 
 // markedWrite returns a write of the given data class. Every string value in it is a new marker (unique searchable
 // string).
-func markedWrite(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
+func markedWrite(class workload.DataClass, key string, mark func() string) (workload.OpKind, request.Request) {
 	const blank = "BLANK"
-	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, Increment: 1})
+	op, r := class.BuildWrite(key, workload.WritePayload{UniqueValue: blank, PrefsField: blank, Increment: 1})
 	for range bytes.Count(r.Body, []byte(blank)) {
 		r.Body = bytes.Replace(r.Body, []byte(blank), []byte(mark()), 1)
 	}
@@ -65,7 +65,7 @@ func markedWrite(class workload.Class, key string, mark func() string) (workload
 // batch returns a batch with a write of each class to key, interleaved with writes to an unpinned key.
 func batch(key string, mark func() string) request.Request {
 	var lines []byte
-	for _, class := range workload.Mergeable() {
+	for _, class := range workload.MergeableClasses() {
 		op, r := markedWrite(class, key, mark)
 		members := `"value":` + string(r.Body)
 		if r.Method == http.MethodPost { // a POST body holds arguments rather than a value

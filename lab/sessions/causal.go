@@ -161,7 +161,7 @@ type pair struct{ a, b item }
 
 // pairAt returns the i-th pair of dependent writes. Their data classes are random, but determined by seed and i.
 func pairAt(seed uint64, i int) pair {
-	r, classes := rand.New(rand.NewPCG(seed, uint64(i))), workload.Mergeable()
+	r, classes := rand.New(rand.NewPCG(seed, uint64(i))), workload.MergeableClasses()
 	draw := func(which string) item {
 		return item{classes[r.IntN(len(classes))], fmt.Sprintf("causal-%d-%d-%s", seed, i, which), 1}
 	}
@@ -171,7 +171,7 @@ func pairAt(seed uint64, i int) pair {
 // Observation records the order in which a third region, the observer, showed a write A and a write B that depends on
 // A.
 type Observation struct {
-	A, B     workload.Class
+	A, B     workload.DataClass
 	Complete bool // whether every request succeeded and the dependent write B became visible
 	Inverted bool // whether the dependent write B was visible before its cause A
 

@@ -70,7 +70,7 @@ func TestCausal_SumsUpByClasses(t *testing.T) {
 
 func TestItem_In(t *testing.T) {
 	for _, test := range []struct {
-		class workload.Class
+		class workload.DataClass
 		body  string
 		want  bool
 	}{
@@ -95,7 +95,7 @@ func TestItem_In(t *testing.T) {
 // The same seed makes the same pairs, with the wait and without, of keys that are no
 // other's.
 func TestPairAt_FollowsFromTheSeed(t *testing.T) {
-	seen, combinations := map[string]bool{}, map[[2]workload.Class]bool{}
+	seen, combinations := map[string]bool{}, map[[2]workload.DataClass]bool{}
 	for i := range 500 {
 		p := pairAt(7, i)
 		if p != pairAt(7, i) {
@@ -104,7 +104,7 @@ func TestPairAt_FollowsFromTheSeed(t *testing.T) {
 		if seen[p.a.key] || seen[p.b.key] || p.a.key == p.b.key {
 			t.Fatalf("%+v has a key twice", p)
 		}
-		seen[p.a.key], seen[p.b.key], combinations[[2]workload.Class{p.a.class, p.b.class}] = true, true, true
+		seen[p.a.key], seen[p.b.key], combinations[[2]workload.DataClass{p.a.class, p.b.class}] = true, true, true
 	}
 	if len(combinations) != 25 {
 		t.Errorf("got %d combinations of classes, want 25", len(combinations))

@@ -25,7 +25,7 @@ func causalRecord(findings []*Finding) *report.Record {
 	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
 	chart := report.Chart{Title: "From the acknowledgement of B until " + observerRegion + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
-		complete, inverted := f.count(workload.Mergeable(), workload.Mergeable())
+		complete, inverted := f.count(workload.MergeableClasses(), workload.MergeableClasses())
 		behind, alone := f.times()
 		r.Writes += uint64(2*complete + 2*f.Removed)
 		pairs.Add(report.OnOff(f.CausalWait), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
@@ -43,7 +43,7 @@ func causalRecord(findings []*Finding) *report.Record {
 
 // count returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
 // two arguments select the data classes of the cause and of the effect.
-func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
+func (f *Finding) count(a, b []workload.DataClass) (complete, inverted int) {
 	for _, s := range f.Observations {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
 			if complete++; s.Inverted {
@@ -95,14 +95,14 @@ func (f *Finding) claim(of report.ClaimGroup, complete, inverted int) {
 func inversionsByClass(findings []*Finding) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",
-		Header:  append([]string{"causal wait", "A"}, workload.Names(workload.Mergeable())...),
+		Header:  append([]string{"causal wait", "A"}, workload.ClassNames(workload.MergeableClasses())...),
 	}
-	classes := workload.Mergeable()
+	classes := workload.MergeableClasses()
 	for _, f := range findings {
 		for _, a := range classes {
 			row := []string{report.OnOff(f.CausalWait), a.String()}
 			for _, b := range classes {
-				complete, inverted := f.count([]workload.Class{a}, []workload.Class{b})
+				complete, inverted := f.count([]workload.DataClass{a}, []workload.DataClass{b})
 				row = append(row, fmt.Sprintf("%d of %d", inverted, complete))
 			}
 			t.Add(row)

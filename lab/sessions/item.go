@@ -23,18 +23,18 @@ import (
 
 // item is one write in a sequence of writes to a key. The writes are numbered from 1.
 type item struct {
-	class workload.Class
+	class workload.DataClass
 	key   string
 	n     int
 }
 
 // mark returns the content of the n-th write to a key, by which a later read can recognise that write.
-func mark(n int) workload.Mark {
-	return workload.Mark{Token: strconv.Itoa(n), Field: "field", Increment: 1}
+func mark(n int) workload.WritePayload {
+	return workload.WritePayload{UniqueValue: strconv.Itoa(n), PrefsField: "field", Increment: 1}
 }
 
 func (i item) write() request.Request {
-	_, write := i.class.Write(i.key, mark(i.n))
+	_, write := i.class.BuildWrite(i.key, mark(i.n))
 	return write
 }
 
@@ -42,7 +42,7 @@ func (i item) read() request.Request { return request.Read(i.class.String(), i.k
 
 // reflectedIn reports whether a read response shows exactly the result of this write and all earlier writes to the key.
 func (i item) reflectedIn(a request.Response) bool {
-	marks := make([]workload.Mark, i.n)
+	marks := make([]workload.WritePayload, i.n)
 	for n := range marks {
 		marks[n] = mark(n + 1)
 	}

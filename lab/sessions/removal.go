@@ -29,7 +29,7 @@ func (p regionClients) remove(ctx context.Context, i item) removal {
 	if err != nil || !i.awaitVisible(ctx, p.effect) {
 		return r
 	}
-	removed, err := p.effect.Call(request.RemoveTag(i.key, mark(i.n).Token))
+	removed, err := p.effect.Call(request.RemoveTag(i.key, mark(i.n).UniqueValue))
 	if err == nil {
 		r.acknowledged, r.reordered = true, p.storesFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
 	}

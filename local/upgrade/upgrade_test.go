@@ -102,7 +102,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: prefix},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 1000, ZipfExponent: 1.1, Mix: mix, ReadPercent: 30, KeyPrefix: prefix},
 		OpsPerSecond: 150, Duration: time.Hour, OtherTargetProbability: 0.2, SendMinVersionVector: true, // it is stopped before
 		Targets: gen.RouterEndpoints(w.Topology()), Regions: gen.RegionEndpoints(w.Topology()),
 	})
@@ -160,7 +160,7 @@ func (w *world) checkHandlesAvailable(t *testing.T, h *history.History) {
 	end, last, longest := int64(0), map[string]int64{}, map[string]int64{}
 	for _, r := range h.Records {
 		end = max(end, r.EndNanos)
-		if r.Kind == workload.Claim && (r.Outcome == measure.OK || r.Status == http.StatusConflict) {
+		if r.Kind == workload.ClaimHandle && (r.Outcome == measure.OK || r.Status == http.StatusConflict) {
 			pair := r.ServedBy + " by " + w.Topology().Handles.Owner(r.Key)
 			longest[pair] = max(longest[pair], r.EndNanos-last[pair])
 			last[pair] = max(last[pair], r.EndNanos)

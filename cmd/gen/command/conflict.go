@@ -40,7 +40,7 @@ func conflictCommand() *cli.Command {
 		Usage:       "send pairs of conflicting writes from two regions, and report which writes survive",
 		Description: conflictHelp,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.JoinNames(workload.Mergeable())},
+			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.JoinClassNames(workload.MergeableClasses())},
 			&cli.IntFlag{Name: "pairs", Value: 1000, Usage: "number of pairs"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 			&cli.DurationFlag{Name: "gap", Usage: "how long after the first write the second is sent"},
@@ -85,9 +85,9 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	if err != nil {
 		return cfg, err
 	}
-	var class workload.Class
+	var class workload.DataClass
 	if class.UnmarshalText([]byte(cmd.String("class"))) != nil {
-		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.JoinNames(workload.Mergeable()))
+		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.JoinClassNames(workload.MergeableClasses()))
 	}
 	cfg = conflict.Config{
 		Class: class, Regions: gen.RegionEndpoints(top), PairCount: cmd.Int("pairs"), PairsPerSecond: cmd.Float("rate"),

@@ -81,7 +81,7 @@ func runCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "random seed of the operations"},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class"},
 			&cli.FloatFlag{Name: "zipf", Value: 1.1, Usage: "exponent of the keys' popularity, above 1"},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinNames(workload.Classes())},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinClassNames(workload.Classes())},
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
 			&cli.IntFlag{Name: "deletions", Usage: "percentage of the operations on records that are deleted"},
 			&cli.IntFlag{Name: "expiries", Usage: "percentage of the operations on records that also expire"},
@@ -117,7 +117,7 @@ func run(ctx context.Context, cmd *cli.Command) error {
 	}
 	limitCPUUse()
 	fmt.Fprintf(os.Stderr, "seed %d: %g operations/s for %v, keys %s…\n",
-		cfg.Workload.Seed, cfg.OpsPerSecond, cfg.Duration, cfg.Workload.Prefix)
+		cfg.Workload.Seed, cfg.OpsPerSecond, cfg.Duration, cfg.Workload.KeyPrefix)
 	result, failure := runLoad(ctx, load, cmd.String("record"))
 	if result == nil {
 		return failure
@@ -166,15 +166,15 @@ func configFromFlags(cmd *cli.Command) (gen.Config, error) {
 	}
 	cfg := gen.Config{
 		Workload: workload.Config{
-			Seed: cmd.Uint64("seed"), Keys: cmd.Uint64("keys"), Zipf: cmd.Float("zipf"),
-			Mix: mix, Reads: cmd.Int("reads"), Prefix: cmd.String("prefix"),
-			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"), Atomic: cmd.Int("atomic"),
+			Seed: cmd.Uint64("seed"), KeysPerClass: cmd.Uint64("keys"), ZipfExponent: cmd.Float("zipf"),
+			Mix: mix, ReadPercent: cmd.Int("reads"), KeyPrefix: cmd.String("prefix"),
+			DeletablePercent: cmd.Int("deletions"), ExpiringPercent: cmd.Int("expiries"), AtomicBatchPercent: cmd.Int("atomic"),
 		},
 		OpsPerSecond: cmd.Float("rate"), Duration: cmd.Duration("duration"), AckLevel: cmd.String("ack"),
 		SessionsPerTarget: cmd.Int("sessions"), OtherTargetProbability: cmd.Float("hop"), SendMinVersionVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
 		MaxInFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
 	}
-	cfg.Workload.Prefix = cmp.Or(cfg.Workload.Prefix, defaultKeyPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
+	cfg.Workload.KeyPrefix = cmp.Or(cfg.Workload.KeyPrefix, defaultKeyPrefix(cfg.Workload.Seed, cmd.String("record") != ""))
 	err = setEndpoints(&cfg, cmd)
 	return cfg, err
 }

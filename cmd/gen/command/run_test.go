@@ -16,7 +16,7 @@ func TestRun_RecordedRunsHaveKeysOfTheirOwn(t *testing.T) {
 		"r7-":   {"-seed", "7", "-record", "somewhere"},
 		"mine-": {"-seed", "7", "-record", "somewhere", "-prefix", "mine-"},
 	} {
-		if got := parse(t, args).Workload.Prefix; got != want {
+		if got := parse(t, args).Workload.KeyPrefix; got != want {
 			t.Errorf("%v: keys start with %q, want %q", args, got, want)
 		}
 	}

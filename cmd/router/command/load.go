@@ -19,7 +19,7 @@ func demoLoadRunner(top *topology.Topology) func(context.Context) error {
 			return err
 		}
 		load, err := gen.New(gen.Config{
-			Workload:     workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
+			Workload:     workload.Config{Seed: rand.Uint64(), KeysPerClass: 2000, ZipfExponent: 1.1, Mix: mix, ReadPercent: 40, KeyPrefix: "demo:"},
 			OpsPerSecond: 240, MaxInFlight: 500, Targets: gen.RouterEndpoints(top),
 			Duration: time.Hour, // only an upper bound: the console stops the load by canceling ctx
 		})

@@ -66,7 +66,7 @@ func load(t *testing.T, s *stack.Stack) (stop func()) {
 		t.Fatal(err)
 	}
 	l, err := gen.New(gen.Config{
-		Workload:     workload.Config{Seed: 1, Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "user:"},
+		Workload:     workload.Config{Seed: 1, KeysPerClass: 2000, ZipfExponent: 1.1, Mix: mix, ReadPercent: 40, KeyPrefix: "user:"},
 		OpsPerSecond: 300, Duration: 3 * time.Minute, Targets: gen.RouterEndpoints(s.Topology()),
 	})
 	if err != nil {

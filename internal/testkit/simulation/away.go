@@ -13,7 +13,7 @@ import (
 // may restart or stall meanwhile, and must still do the garbage collection that does not need the absent region. After
 // that region returns, all expired records must be deleted.
 func LongOutage(seed uint64) []Step {
-	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
+	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.ClassNames(workload.MergeableClasses())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
 	g.startRegions(withPins)
@@ -85,7 +85,7 @@ func (g *deletionGenerator) createGarbage() {
 // SingleRegion returns a schedule for a world of one region, which accepts writes during an erasure and is restored
 // from backups.
 func SingleRegion(seed uint64) []Step {
-	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
+	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.ClassNames(workload.MergeableClasses())[:2]}
 	g.startRegions()
 	g.key = "m"
 	g.writePerson("person")

@@ -23,7 +23,7 @@ func Batches(seed uint64) []Step {
 	g.add("copy %s", g.victim)
 	for range 1 + g.IntN(3) {
 		g.nextID++
-		g.batchGroup, g.users = workload.BatchGroup(fmt.Sprint("b", g.nextID)), nil
+		g.batchGroup, g.users = workload.RecordGroupKey(fmt.Sprint("b", g.nextID)), nil
 		g.handleRequests(3)
 		g.pause(100, 1500)
 		switch kind := g.IntN(10); {
@@ -66,7 +66,7 @@ func (g *electionGenerator) batchRequests(n int) {
 // account, and so claims or releases handles (unique names).
 func (g *electionGenerator) randomBatch(names bool) string {
 	words := []string{"batch", string(g.batchGroup), fmt.Sprint("r", g.nextID)}
-	closes, opens := "", g.pick(workload.Users()...)
+	closes, opens := "", g.pick(workload.BatchUserNames()...)
 	if names && len(g.users) > 0 && g.chanceInTen(6) {
 		closes, g.users = g.users[0], g.users[1:]
 		words = append(words, "closes="+closes)
@@ -87,7 +87,7 @@ func (g *electionGenerator) randomBatch(names bool) string {
 func (g *electionGenerator) faultDuringBatch() {
 	g.nextID++
 	deed := g.randomBatch(true)
-	user := g.pick(workload.Users()...)
+	user := g.pick(workload.BatchUserNames()...)
 	if _, option, has := strings.Cut(deed, "s="); has {
 		user = strings.Fields(option)[0]
 	}

@@ -13,16 +13,16 @@ import (
 
 // parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.BatchSpec.
 func parseBatch(words []string) workload.Op {
-	d := workload.BatchSpec{Group: workload.BatchGroup(words[0]), Receipt: words[1]}
-	for _, char := range []byte(d.Receipt) {
-		d.Increment = 1 + (d.Increment*31+int64(char))%1000
+	d := workload.BatchSpec{Group: workload.RecordGroupKey(words[0]), UniqueTag: words[1]}
+	for _, char := range []byte(d.UniqueTag) {
+		d.CounterIncrement = 1 + (d.CounterIncrement*31+int64(char))%1000
 	}
 	for _, word := range words[2:] {
 		switch option, user, _ := strings.Cut(word, "="); option {
 		case "opens":
-			d.OpenUser = user
+			d.UserToCreate = user
 		case "closes":
-			d.CloseUser = user
+			d.UserToDelete = user
 		case "edits":
 			d.EditsText = true
 		case "doomed":
@@ -31,7 +31,7 @@ func parseBatch(words []string) workload.Op {
 			panic("a batch has no option " + word)
 		}
 	}
-	return d.Op()
+	return d.BuildOp()
 }
 
 // setAtomicRequest makes the request send op, which is an atomic batch or a multi-record read.
@@ -55,7 +55,7 @@ func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
 
 // hasHandles reports whether r is a batch that claims or releases handles.
 func hasHandles(r *history.Record) bool {
-	return slices.ContainsFunc(r.BatchLines, workload.Line.UsesHandle)
+	return slices.ContainsFunc(r.BatchLines, workload.BatchLine.UsesHandle)
 }
 
 // checkNoReservations checks that no batch has left a handle (unique name) reserved, by reading each from its leader.

@@ -42,7 +42,7 @@ func Deletions(seed uint64) []Step {
 func (g *deletionGenerator) scenario() {
 	if g.key == "" || g.chanceInTen(6) {
 		g.nextID++
-		g.key, g.classes = fmt.Sprint("m", g.nextID), workload.Names(workload.Mergeable())
+		g.key, g.classes = fmt.Sprint("m", g.nextID), workload.ClassNames(workload.MergeableClasses())
 		g.Shuffle(len(g.classes), func(i, j int) { g.classes[i], g.classes[j] = g.classes[j], g.classes[i] })
 		g.classes = g.classes[:2+g.IntN(3)]
 	}

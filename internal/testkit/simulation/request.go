@@ -13,8 +13,8 @@ import (
 
 // clientRequest is a request parsed from a step of a schedule.
 type clientRequest struct {
-	class       workload.Class
-	kind        workload.Kind
+	class       workload.DataClass
+	kind        workload.OpKind
 	key         string
 	request     request.Request
 	splice      []string // a text edit's word offset, number of words to delete and text to insert, relative to the client's last seen version
@@ -71,7 +71,7 @@ func (q *clientRequest) setHeaders(begun time.Time) {
 func parseRequest(words []string) (q clientRequest) {
 	q.timeout = requestTimeout
 	if words[0] == "look" {
-		q.setMultiOp(workload.BatchGroup(words[1]).ReadAll())
+		q.setMultiOp(workload.RecordGroupKey(words[1]).ReadAllOp())
 		return q
 	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
@@ -99,20 +99,20 @@ func parseRequest(words []string) (q clientRequest) {
 		q.class, q.request = workload.Counter, request.Add(q.key, by)
 	case workload.Put:
 		q.class, q.request = workload.Profile, request.PutProfile(q.key, fmt.Appendf(nil, "%q", words[2]))
-	case workload.Add:
+	case workload.AddTag:
 		q.class, q.request = workload.Tags, request.AddTag(q.key, words[2])
-	case workload.Remove:
+	case workload.RemoveTag:
 		q.class, q.request = workload.Tags, request.RemoveTag(q.key, words[2])
 	case workload.Patch:
 		value := strings.ReplaceAll(strconv.Quote(words[3]), `"null"`, "null")
 		q.class, q.request = workload.Prefs, request.PatchPrefs(q.key, fmt.Appendf(nil, `{"%s":%s}`, strings.ReplaceAll(words[2], ",", `":`+value+`,"`), value))
-	case workload.Splice:
+	case workload.SpliceText:
 		q.class, q.splice = workload.Text, words[2:]
 	case workload.Batch:
 		q.setMultiOp(parseBatch(words[1:]))
-	case workload.Claim:
+	case workload.ClaimHandle:
 		q.class, q.request = workload.Handle, request.Claim(q.key, words[2])
-	case workload.Release:
+	case workload.ReleaseHandle:
 		q.class, q.request, q.arg = workload.Handle, request.Release(q.key, words[2]), fmt.Appendf(nil, `{"claimant":%q}`, words[2])
 	}
 	return q

@@ -43,8 +43,8 @@ func (c *client) buildEdit(q *clientRequest, now int64) {
 	if err != nil {
 		panic(err)
 	}
-	op := workload.Op{Key: q.key, Word: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
-	op.Replace(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
+	op := workload.Op{Key: q.key, InsertedWord: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
+	op.ReplaceWords(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
 	q.request, q.deletedText = op.Request, op.DeletedText
 }
 
