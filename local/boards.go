@@ -18,24 +18,24 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-const boardsHelp = `Runs Prometheus beside the stack until Ctrl-C, with the scrape file and the alerts of
+const dashboardsHelp = `Runs Prometheus beside the stack until Ctrl-C, with the scrape file and the alerts of
 dashboards/prometheus. Its data is kept in .pangea/prometheus.
 Prometheus is fetched from Debian where it is missing, and not installed.
 
 The boards are for Grafana, which is not in Debian: "pangea compose up" brings one
 up with all of them, or give one of your own dashboards/provisioning (README.md there).`
 
-func boardsCommand() *cli.Command {
+func dashboardsCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "boards",
 		Usage:       "run Prometheus beside the stack, with its alerts",
-		Description: boardsHelp,
+		Description: dashboardsHelp,
 		Flags:       []cli.Flag{&cli.StringFlag{Name: "listen", Usage: "`ADDRESS` of Prometheus", Value: "127.0.0.1:9090"}},
-		Action:      WithStack(runBoards),
+		Action:      WithStack(runPrometheus),
 	}
 }
 
-func runBoards(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func runPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !running.AnyAlive(s) {
 		return errors.New("the stack is down, and there is nothing to watch: start it with `pangea up`")
 	}

@@ -42,13 +42,13 @@ func certCommand() *cli.Command {
 				Name: "renew", Usage: "replace the certificates that are due, expired or lack their host, or those named", ArgsUsage: "[NAME]...",
 				Description: "NAME is a holder of `pangea cert show`, such as region-us. The new certificate has a new key, and keeps\n" +
 					"the hosts. The previous one is valid until it expires: if its key was lost, revoke it first.",
-				Flags:  []cli.Flag{daysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
+				Flags:  []cli.Flag{validityDaysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
 				Action: withCerts(renewCerts),
 			},
 			{
 				Name: "issue", Usage: "make a client certificate for a person or an application", ArgsUsage: "ROLE NAME",
 				Description: "ROLE is reader, writer or operator. The file has the key too, and is used in place of a token.",
-				Flags:       []cli.Flag{daysFlag()},
+				Flags:       []cli.Flag{validityDaysFlag()},
 				Action:      withCerts(issueCert),
 			},
 			{
@@ -69,7 +69,7 @@ func certCommand() *cli.Command {
 	return command
 }
 
-func daysFlag() cli.Flag {
+func validityDaysFlag() cli.Flag {
 	return &cli.IntFlag{Name: "days", Usage: "validity period, in days", Value: int(trust.CertificateValidity / day), Validator: func(days int) error {
 		if limit := int(trust.AuthorityValidity / day); days < 1 || days > limit {
 			return fmt.Errorf("want 1 to %d", limit)
@@ -131,10 +131,10 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), shellPath(next.File))
+		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), formatPathForShell(next.File))
 		if former.State == cert.Valid || former.State == cert.RenewalDue || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
-				former.Serial, formatDate(former.Expires), shellPath(trust.RevocationListFile(world.TrustDir())))
+				former.Serial, formatDate(former.Expires), formatPathForShell(trust.RevocationListFile(world.TrustDir())))
 		}
 	}
 	if len(chosen) == 0 {
@@ -174,7 +174,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is valid until %s. Its file has its key too:\n  curl --cacert %s --cert %s https://%s/status\n",
-		made.Name, formatExpiry(made), shellPath(trust.AuthorityFile(world.TrustDir())), shellPath(made.File), world.Regions[0].Router)
+		made.Name, formatExpiry(made), formatPathForShell(trust.AuthorityFile(world.TrustDir())), formatPathForShell(made.File), world.Regions[0].Router)
 	return nil
 }
 
@@ -189,7 +189,7 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	if err := d.Revoke(one); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, shellPath(trust.RevocationListFile(world.TrustDir())))
+	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, formatPathForShell(trust.RevocationListFile(world.TrustDir())))
 	if one.ID != one.Serial {
 		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
 	}

@@ -29,7 +29,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 	}
 	out := c.Root().Writer
 	for _, file := range made {
-		fmt.Fprintln(out, "made", shellPath(file))
+		fmt.Fprintln(out, "made", formatPathForShell(file))
 	}
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 	if len(made) == 0 {
 		fmt.Fprintln(out, "Nothing is missing.")
 	}
-	printDistribution(out, world)
+	printFilesToCopy(out, world)
 	return nil
 }
 
@@ -64,9 +64,9 @@ func checkServerCerts(world *topology.Topology, d cert.Directory) error {
 		"put each into its file with its chain and key (PEM), and repeat this:\n  %s", strings.Join(bad, "; "), strings.Join(requests, "\n  "))
 }
 
-// printDistribution prints which credential files to copy to each machine.
-func printDistribution(out io.Writer, world *topology.Topology) {
-	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", shellPath(world.TrustDir()))
+// printFilesToCopy prints which credential files to copy to each machine.
+func printFilesToCopy(out io.Writer, world *topology.Topology) {
+	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", formatPathForShell(world.TrustDir()))
 	files := filesByMachine(world)
 	for _, machine := range slices.Sorted(maps.Keys(files)) {
 		fmt.Fprintf(out, "  %s: %s\n", machine, strings.Join(files[machine], " "))

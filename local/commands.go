@@ -15,12 +15,12 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// Commands returns TryCommands followed by OperateCommands.
-func Commands() []*cli.Command { return append(TryCommands(), OperateCommands()...) }
+// Commands returns LocalStackCommands followed by OperatorCommands.
+func Commands() []*cli.Command { return append(LocalStackCommands(), OperatorCommands()...) }
 
-// OperateCommands returns the operator's commands, which apply both to the local stack and to regions deployed on other
+// OperatorCommands returns the operator's commands, which apply both to the local stack and to regions deployed on other
 // machines.
-func OperateCommands() []*cli.Command {
+func OperatorCommands() []*cli.Command {
 	return []*cli.Command{statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand()}
 }
 

@@ -79,5 +79,5 @@ Try:
   pangea gen run -rate 500 -duration 10s
   pangea verify
   docker compose -f compose/compose.yaml ps
-`, addressTable(topo), first.Router)
+`, renderAddressTable(topo), first.Router)
 }

@@ -24,12 +24,12 @@ func demoCommand() *cli.Command {
 			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too"},
 			&cli.BoolFlag{Name: "no-browser", Usage: "only print the address"},
 		},
-		Action: WithInitializedStack(demo),
+		Action: WithInitializedStack(runDemo),
 	}
 }
 
-func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if err := start(ctx, c, s); err != nil {
+func runDemo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := startStack(ctx, c, s); err != nil {
 		return err
 	}
 	world, out := s.Topology(), c.Root().Writer

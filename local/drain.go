@@ -32,12 +32,12 @@ func drainCommand() *cli.Command {
 			"A drain does not survive a restart of the router. `drain -undo REGION` ends it.\n" +
 			"Routers that do not respond are left out, and named in a warning.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},
-		Action:        WithStack(drain),
+		Action:        WithStack(runDrain),
 		ShellComplete: stack.CompleteNames,
 	}
 }
 
-func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func runDrain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.NArg() != 1 {
 		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().RegionNames(), ", "))
 	}
@@ -46,7 +46,7 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	all := routerSet{trust.NewUnproxiedClient(s.Topology()), s.Topology().Regions}
-	responding, err := all.responding(ctx, c.Root().ErrWriter)
+	responding, err := all.filterResponding(ctx, c.Root().ErrWriter)
 	if err != nil {
 		return err
 	}
@@ -88,8 +88,8 @@ func (r routerSet) filter(keep func(i int) bool) routerSet {
 	return some
 }
 
-// responding returns the routers that respond, and warns of the others. It fails if none responds.
-func (r routerSet) responding(ctx context.Context, warnings io.Writer) (routerSet, error) {
+// filterResponding returns the routers that respond, and warns of the others. It fails if none responds.
+func (r routerSet) filterResponding(ctx context.Context, warnings io.Writer) (routerSet, error) {
 	_, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	if !slices.Contains(errs, nil) {
 		return r, fmt.Errorf("no router was changed, and `pangea status` shows what runs: %w", errors.Join(errs...))
@@ -128,7 +128,7 @@ func (r routerSet) awaitDrained(ctx context.Context, out io.Writer, region strin
 	defer cancel()
 	left, noted := 0, time.Now()
 	err := poll.Until(waiting, 100*time.Millisecond, func() (bool, error) {
-		n, err := r.countPending(waiting, region)
+		n, err := r.countActiveRequests(waiting, region)
 		if err != nil || n == 0 {
 			return true, err
 		}
@@ -145,12 +145,12 @@ func (r routerSet) awaitDrained(ctx context.Context, out io.Writer, region strin
 	return err
 }
 
-// countPending returns the number of active requests to region across all routers. It adds one for each router that
+// countActiveRequests returns the number of active requests to region across all routers. It adds one for each router that
 // still uses region because no other region has caught up.
-func (r routerSet) countPending(ctx context.Context, region string) (n int, err error) {
+func (r routerSet) countActiveRequests(ctx context.Context, region string) (n int, err error) {
 	responses, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
 	for _, status := range responses {
-		if status.CurrentRegion == region {
+		if status.CurrentUpstreamRegion == region {
 			n++
 		}
 		n += status.forRegion(region).ActiveRequests
@@ -160,8 +160,8 @@ func (r routerSet) countPending(ctx context.Context, region string) (n int, err 
 
 // routerStatus is the subset of the /router/status response that `pangea drain` needs.
 type routerStatus struct {
-	CurrentRegion string         `json:"current"`
-	Regions       []regionStatus `json:"regions"`
+	CurrentUpstreamRegion string         `json:"current"`
+	Regions               []regionStatus `json:"regions"`
 }
 
 type regionStatus struct {

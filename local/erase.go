@@ -37,11 +37,11 @@ func eraseCommand() *cli.Command {
 			program.JSONFlag(),
 		},
 		HideHelpCommand: true, // "help" may be the key of a record to erase, so it must not be a subcommand
-		Action:          WithStack(erase),
+		Action:          WithStack(runErase),
 	}
 }
 
-func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func runErase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ids := c.StringSlice("id")
 	if orders := c.Args().Present() || c.IsSet("from"); orders == (len(ids) > 0) {
 		return errors.New("name what to erase, as in `pangea erase person/42/ cart:42`, or ask about an erasure with --id ID, but not both")
@@ -49,7 +49,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.Bool("dry-run") && len(ids) > 0 {
 		return errors.New("--dry-run takes prefixes and keys: leave it out to ask about an erasure with --id")
 	}
-	all, err := parseSelectors(c)
+	all, err := parseErasurePatterns(c)
 	if err != nil {
 		return fmt.Errorf("nothing was ordered: %w", err)
 	}
@@ -87,7 +87,7 @@ func newRegionClient(topo *topology.Topology, home string) (*client.Client, erro
 // client.ErrNotAcknowledged.
 func submitErasures(ctx context.Context, out io.Writer, topo *topology.Topology, all []erasureRequest) (ids []string, notAcknowledged error) {
 	for i, o := range all {
-		regions, err := newRegionClient(topo, o.home)
+		regions, err := newRegionClient(topo, o.pinnedRegion)
 		if err != nil {
 			return nil, err
 		}
@@ -107,19 +107,19 @@ func submitErasures(ctx context.Context, out io.Writer, topo *topology.Topology,
 func previewErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, all []erasureRequest) error {
 	found := make([]client.Matched, len(all))
 	for i, o := range all {
-		regions, err := newRegionClient(topo, o.home)
+		regions, err := newRegionClient(topo, o.pinnedRegion)
 		if err == nil {
 			found[i], err = regions.PreviewErasure(ctx, o.Subject)
 		}
 		if err != nil {
 			return fmt.Errorf("the dry run has failed, and nothing was erased: %w", err)
 		}
-		showMatched(program.ProgressWriter(c), o.String()+" would match", region.MatchCounts(found[i]))
+		printMatchCounts(program.ProgressWriter(c), o.String()+" would match", region.MatchCounts(found[i]))
 	}
 	return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
 }
 
-func showMatched(out io.Writer, lead string, m region.MatchCounts) {
+func printMatchCounts(out io.Writer, lead string, m region.MatchCounts) {
 	if m.More {
 		lead += " at least"
 	}
@@ -140,23 +140,23 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	for i, id := range ids {
 		show := func(e client.Erasure) {
 			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
-				showMatched(program.ProgressWriter(c), "erasure "+id+" matched", region.MatchCounts(*e.Matched))
+				printMatchCounts(program.ProgressWriter(c), "erasure "+id+" matched", region.MatchCounts(*e.Matched))
 			}
 			if line := describeErasure(e); line != describeErasure(found[i]) {
 				fmt.Fprintln(program.ProgressWriter(c), line)
 			}
 			found[i] = e
 		}
-		if err := followErasure(ctx, regions, id, c.Bool("wait"), show); err != nil {
+		if err := watchErasureStatus(ctx, regions, id, c.Bool("wait"), show); err != nil {
 			return erasureStatusError(ctx, c, ids[i:], err)
 		}
 	}
 	return program.PrintResult(c, found, func(io.Writer) {})
 }
 
-// followErasure calls show with the status of the given erasure. If wait is true, it calls show again for each update
+// watchErasureStatus calls show with the status of the given erasure. If wait is true, it calls show again for each update
 // until the erasure is done. It fails if no region responds to the first request, but retries during later outages.
-func followErasure(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
+func watchErasureStatus(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
 	e, err := regions.Erasure(ctx, id)
 	if err != nil {
 		return err

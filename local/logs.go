@@ -33,13 +33,13 @@ func logsCommand() *cli.Command {
 			if c.IsSet("trace") {
 				return showTrace(c)
 			}
-			return WithStack(logs)(ctx, c)
+			return WithStack(showLogs)(ctx, c)
 		},
 		ShellComplete: stack.CompleteNames,
 	}
 }
 
-func logs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func showLogs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if s.Deployed() {
 		return localOnlyError("`journalctl -u 'pangea-*'` on each of them shows its logs")
 	}
@@ -54,10 +54,10 @@ func logs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !slices.ContainsFunc(sources, logview.Source.Exists) {
 		return errors.New("there is no log yet: `pangea up` starts the stack")
 	}
-	return logView(c, sources).Show(ctx, c.Bool("f"))
+	return newLogView(c, sources).Show(ctx, c.Bool("f"))
 }
 
-func logView(c *cli.Command, sources []logview.Source) *logview.View {
+func newLogView(c *cli.Command, sources []logview.Source) *logview.View {
 	out := c.Root().Writer
 	if c.Bool("json") {
 		return logview.NewJSON(out, c.Int("n"), sources)

@@ -27,17 +27,17 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 		return err
 	}
 	if s.IsForceRemoved(name) {
-		return WithStack(upEmpty)(ctx, c)
+		return WithStack(wipeRegionAndStart)(ctx, c)
 	}
-	return WithStack(up)(ctx, c)
+	return WithStack(runUp)(ctx, c)
 }
 
-// upEmpty deletes the data of the region named by the command's argument, and then starts the stack.
-func upEmpty(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+// wipeRegionAndStart deletes the data of the region named by the command's argument, and then starts the stack.
+func wipeRegionAndStart(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err := s.Destroy(ctx, c.Args().First()); err != nil {
 		return err
 	}
-	return up(ctx, c, s)
+	return runUp(ctx, c, s)
 }
 
 func removeRegion(ctx context.Context, c *cli.Command) error {
@@ -53,7 +53,7 @@ func removeRegion(ctx context.Context, c *cli.Command) error {
 	if err := stack.RemoveRegion(c.String("root"), name); err != nil {
 		return err
 	}
-	return WithStack(up)(ctx, c)
+	return WithStack(runUp)(ctx, c)
 }
 
 // replaceRegion deletes a region's data and restarts it. A running region is decommissioned first, so that no write is
@@ -74,10 +74,10 @@ func replaceRegion(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	return WithStack(upEmpty)(ctx, c)
+	return WithStack(wipeRegionAndStart)(ctx, c)
 }
 
-func recoverWorld(ctx context.Context, c *cli.Command) error {
+func forceRemoveLostRegions(ctx context.Context, c *cli.Command) error {
 	lost := c.Args().Slice()
 	if len(lost) == 0 {
 		return errors.New("name the regions that are lost for good: pangea world recover eu ap")
@@ -97,7 +97,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	if err := errors.Join(stack.ForceRemoveRegions(c.String("root"), lost), s.MarkForceRemoved(lost)); err != nil {
 		return err
 	}
-	return WithStack(up)(ctx, c)
+	return WithStack(runUp)(ctx, c)
 }
 
 // openLocalStack opens the stack in the --root directory. It fails if the regions are deployed on other machines.

@@ -32,12 +32,12 @@ func psqlCommand() *cli.Command {
 			if slices.Contains([]string{"-h", "-help", "--help"}, c.Args().First()) {
 				return cli.ShowCommandHelp(ctx, c.Root(), c.Name)
 			}
-			return WithStack(psql)(ctx, c)
+			return WithStack(runPsql)(ctx, c)
 		},
 	}
 }
 
-func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+func runPsql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	args := slices.DeleteFunc(c.Args().Slice(), func(arg string) bool { return arg == "--write" || arg == "-write" })
 	if len(args) == 0 {
 		return fmt.Errorf("name a region: %v", s.Topology().RegionNames())
@@ -61,7 +61,7 @@ func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		fmt.Fprintln(os.Stderr, "This session can write, because a script or another program has started it. Changes by SQL are not replicated.")
 	default:
 		fmt.Fprintf(os.Stderr, "This session is read-only, because changes by SQL are not replicated. To write anyway: pangea psql --write %s\n", region)
-		dsn, environment = readOnly(dsn, environment)
+		dsn, environment = withReadOnlyTransactions(dsn, environment)
 	}
 	return syscall.Exec(program, append([]string{"psql", dsn}, args[1:]...), environment)
 }
@@ -103,9 +103,9 @@ func isInteractive(args []string) bool {
 	return !hasStatements || err != nil || leader == os.Getpid()
 }
 
-// readOnly returns a connection string and an environment whose transactions are read-only by default. libpq ignores PGOPTIONS if the
+// withReadOnlyTransactions returns a connection string and an environment whose transactions are read-only by default. libpq ignores PGOPTIONS if the
 // connection string has options, so the setting is added to both.
-func readOnly(dsn string, environment []string) (string, []string) {
+func withReadOnlyTransactions(dsn string, environment []string) (string, []string) {
 	const setting = "--default_transaction_read_only=on"
 	dsn = regexp.MustCompile(`[?&]options=`).ReplaceAllString(dsn, "${0}"+url.QueryEscape(setting)+"%20")
 	dsn = regexp.MustCompile(`(^|\s)options\s*=\s*'?`).ReplaceAllString(dsn, "${0}"+setting+`\ `)

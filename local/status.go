@@ -31,13 +31,13 @@ func statusCommand() *cli.Command {
 			program.JSONFlag(),
 		},
 		Action: WithStack(func(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-			return status(ctx, c, s, stack.StateReady)
+			return showStatus(ctx, c, s, stack.StateReady)
 		}),
 	}
 }
 
-// status prints the state of all processes, and returns an error unless each is in one of the accepted states.
-func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
+// showStatus prints the state of all processes, and returns an error unless each is in one of the accepted states.
+func showStatus(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
 	var parts []stack.PartStatus
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {

@@ -69,7 +69,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("nothing was released: %w", err)
-	case before.Frozen == 0:
+	case before.FrozenUnits == 0:
 		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
 	response, err := shop.send(ctx, releaser, request.ReleaseFrozenStock(key, n))
@@ -81,7 +81,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		Released int64  `json:"released"`
 		Dropped  int64  `json:"dropped"`
 		Left     int64  `json:"left"`
-	}{key, n, max(0, before.Frozen-n), response.Left}
+	}{key, n, max(0, before.FrozenUnits-n), response.Left}
 	return program.PrintResult(c, done, func(w io.Writer) {
 		fmt.Fprintf(w, "%q: %d released, %d dropped, %d on sale\n", key, n, done.Dropped, done.Left)
 	})

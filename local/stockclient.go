@@ -23,9 +23,9 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// stockTimeout bounds one request about a stock (inventory) record. It is longer than the region's own timeout, so that
+// stockRequestTimeout bounds one request about a stock (inventory) record. It is longer than the region's own timeout, so that
 // the region's error response arrives first.
-const stockTimeout = 15 * time.Second
+const stockRequestTimeout = 15 * time.Second
 
 // stockClient sends requests about stock (inventory) records directly to regions, bypassing the routers.
 type stockClient struct {
@@ -37,12 +37,12 @@ type stockClient struct {
 
 // stockRow is one region's view of a stock record: the inventory of one item.
 type stockRow struct {
-	Key            string           `json:"key"`
-	Remaining      int64            `json:"left"`
-	Frozen         int64            `json:"frozen"`
-	Shares         map[string]int64 `json:"shares"`
-	FrozenByRegion map[string]int64 `json:"frozen_in"`
-	Region         string           `json:"region"`
+	Key                   string           `json:"key"`
+	RemainingUnits        int64            `json:"left"`
+	FrozenUnits           int64            `json:"frozen"`
+	SellableUnitsByRegion map[string]int64 `json:"shares"`
+	FrozenUnitsByRegion   map[string]int64 `json:"frozen_in"`
+	ReportingRegion       string           `json:"region"`
 }
 
 func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
@@ -66,7 +66,7 @@ func (s *stockClient) send(ctx context.Context, regions []string, r request.Requ
 		if s.failedRegions[name] && !last {
 			continue
 		}
-		limited, cancel := context.WithTimeout(ctx, stockTimeout)
+		limited, cancel := context.WithTimeout(ctx, stockRequestTimeout)
 		response, err = request.Do(limited, s.client, s.topo.URLs()[name], r)
 		if cancel(); err == nil {
 			break
@@ -86,13 +86,13 @@ func (s *stockClient) read(ctx context.Context, regions []string, key string) (s
 	return stockRow{key, a.Left, a.Frozen, a.UnitsByRegion, a.FrozenUnitsByRegion, a.Region}, err
 }
 
-// listFrozen returns the stock records that have frozen units: inventory withheld from sale because it may already have
+// listFrozenStocks returns the stock records that have frozen units: inventory withheld from sale because it may already have
 // been sold. On error it also returns the records found so far.
-func (s *stockClient) listFrozen(ctx context.Context) ([]stockRow, error) {
+func (s *stockClient) listFrozenStocks(ctx context.Context) ([]stockRow, error) {
 	found := map[string]stockRow{}
-	err := s.collectFrozen(ctx, "", found)
+	err := s.collectFrozenStocks(ctx, "", found)
 	for _, prefix := range slices.Sorted(maps.Keys(s.topo.Pins.Overlapping(""))) {
-		err = errors.Join(err, s.collectFrozen(ctx, prefix, found))
+		err = errors.Join(err, s.collectFrozenStocks(ctx, prefix, found))
 	}
 	rows := make([]stockRow, 0, len(found))
 	for _, key := range slices.Sorted(maps.Keys(found)) {
@@ -101,9 +101,9 @@ func (s *stockClient) listFrozen(ctx context.Context) ([]stockRow, error) {
 	return rows, err
 }
 
-// collectFrozen lists the stock records under the key prefix, and adds those with frozen units (inventory withheld from
+// collectFrozenStocks lists the stock records under the key prefix, and adds those with frozen units (inventory withheld from
 // sale) to the map found.
-func (s *stockClient) collectFrozen(ctx context.Context, prefix string, found map[string]stockRow) error {
+func (s *stockClient) collectFrozenStocks(ctx context.Context, prefix string, found map[string]stockRow) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
 		regions := s.regionsForKey(prefix)
 		if home := s.regionsForKey(rest.After); len(home) == 1 {
@@ -115,7 +115,7 @@ func (s *stockClient) collectFrozen(ctx context.Context, prefix string, found ma
 			err = json.Unmarshal(page.Items, &rows)
 		}
 		for _, row := range rows {
-			if row.Region = page.Region; row.Frozen > 0 {
+			if row.ReportingRegion = page.Region; row.FrozenUnits > 0 {
 				found[row.Key] = row
 			}
 		}
@@ -135,26 +135,26 @@ func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error)
 		rows = append(rows, row)
 	}
 	if !c.Args().Present() {
-		if rows, err = shop.listFrozen(ctx); err != nil {
+		if rows, err = shop.listFrozenStocks(ctx); err != nil {
 			err = fmt.Errorf("the list may lack stocks: %w", err)
 		}
 	}
 	return errors.Join(err, program.PrintResult(c, rows, func(w io.Writer) {
 		if len(rows) > 0 {
-			writeStocks(w, rows)
+			printStockTable(w, rows)
 		} else if err == nil {
 			fmt.Fprintln(w, "no stock has frozen units")
 		}
 	}))
 }
 
-func writeStocks(w io.Writer, rows []stockRow) {
+func printStockTable(w io.Writer, rows []stockRow) {
 	t := newTable(w, "key", "left", "on sale", "frozen", "as known to")
 	for _, r := range rows {
-		t.AppendRow(table.Row{r.Key, r.Remaining, formatByRegion(r.Shares), formatByRegion(r.FrozenByRegion), r.Region})
+		t.AppendRow(table.Row{r.Key, r.RemainingUnits, formatByRegion(r.SellableUnitsByRegion), formatByRegion(r.FrozenUnitsByRegion), r.ReportingRegion})
 	}
 	t.Render()
-	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.Frozen > 0 }) {
+	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.FrozenUnits > 0 }) {
 		fmt.Fprintln(w, "Count how many of the frozen units are really there, and then: pangea stock release KEY N")
 	}
 }

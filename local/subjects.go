@@ -24,19 +24,19 @@ import (
 )
 
 const (
-	maxSelectors           = state.MaxActiveErasurePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
-	maxSelectorBytes       = 256                            // length limit of one prefix or key
+	maxErasurePatterns     = state.MaxActiveErasurePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
+	maxErasurePatternBytes = 256                            // length limit of one prefix or key
 	maxErasureRequestBytes = 63 << 10                       // limit on the JSON size of one request's prefixes and keys; below the API's 64 KiB
 )
 
-// parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.
-func parseSelectors(c *cli.Command) ([]string, error) {
+// parseErasurePatterns returns the validated prefixes and keys to erase, from the arguments and from --from.
+func parseErasurePatterns(c *cli.Command) ([]string, error) {
 	args := c.Args().Slice()
 	for _, arg := range args {
 		if strings.IndexAny(arg, "-–—") == 0 { // probably a flag that follows --, or whose dashes a word processor changed
 			return nil, fmt.Errorf("%q looks like a flag: give a key that begins with - in a list, and standard input as --from -", arg)
 		}
-		if err := checkSelector(arg); err != nil {
+		if err := checkErasurePattern(arg); err != nil {
 			return nil, err
 		}
 	}
@@ -52,27 +52,27 @@ func parseSelectors(c *cli.Command) ([]string, error) {
 		defer file.Close()
 		list, name = file, file.Name()
 	}
-	listed, err := readSelectors(list, c.Bool("literal"))
+	listed, err := readErasurePatterns(list, c.Bool("literal"))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return append(args, listed...), nil
 }
 
-// suspiciousLinePattern matches input lines that probably contain more than a bare prefix or key. The name of the
+// likelyInputMistakeRegexp matches input lines that probably contain more than a bare prefix or key. The name of the
 // matching group is used in the error message.
-const suspiciousLinePattern = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
+const likelyInputMistakeRegexp = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
 	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
 	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
 	`(?P<an_invisible_or_damaged_character>[\x{a0}\x{ad}\x{200b}\x{200e}\x{200f}\x{2028}-\x{202f}\x{2060}\x{feff}\x{fffd}])`
 
-// readSelectors reads the prefixes and keys to erase, one per non-blank line, in UTF-8 or UTF-16. It rejects lines with
+// readErasurePatterns reads the prefixes and keys to erase, one per non-blank line, in UTF-8 or UTF-16. It rejects lines with
 // surrounding white space. Unless literal is true, it also rejects other likely mistakes, such as quotes. A mistyped
 // line would match nothing, so the erasure would succeed while the person's data remained.
-func readSelectors(list io.Reader, literal bool) (terms []string, err error) {
+func readErasurePatterns(list io.Reader, literal bool) (terms []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
-	mistake := regexp.MustCompile(suspiciousLinePattern)
+	mistake := regexp.MustCompile(likelyInputMistakeRegexp)
 	for ; lines.Scan(); n++ {
 		line := strings.TrimPrefix(lines.Text(), "\ufeff") // concatenated files may each begin with a byte order mark
 		switch trimmed := strings.TrimSpace(line); {
@@ -80,10 +80,10 @@ func readSelectors(list io.Reader, literal bool) (terms []string, err error) {
 			continue
 		case trimmed != line:
 			return nil, fmt.Errorf("line %d: %.300q has white space at an end: remove it, or give the key as an argument", n, line)
-		case len(terms) == maxSelectors:
-			return nil, fmt.Errorf("it has over %d prefixes and keys: divide it", maxSelectors)
+		case len(terms) == maxErasurePatterns:
+			return nil, fmt.Errorf("it has over %d prefixes and keys: divide it", maxErasurePatterns)
 		}
-		if err := checkSelector(line); err != nil {
+		if err := checkErasurePattern(line); err != nil {
 			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
 		if groups := mistake.FindStringSubmatch(line); groups != nil && !literal {
@@ -98,10 +98,10 @@ func readSelectors(list io.Reader, literal bool) (terms []string, err error) {
 	return terms, nil
 }
 
-func checkSelector(term string) error {
+func checkErasurePattern(term string) error {
 	switch {
-	case term == "" || len(term) > maxSelectorBytes || !utf8.ValidString(term) || strings.ContainsFunc(term, unicode.IsControl):
-		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", term, maxSelectorBytes)
+	case term == "" || len(term) > maxErasurePatternBytes || !utf8.ValidString(term) || strings.ContainsFunc(term, unicode.IsControl):
+		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", term, maxErasurePatternBytes)
 	case term == "/":
 		return errors.New("/ alone is no prefix: name one such as person/42/")
 	}
@@ -112,7 +112,7 @@ func checkSelector(term string) error {
 // names that region.
 type erasureRequest struct {
 	client.Subject
-	home string
+	pinnedRegion string
 }
 
 // splitIntoRequests groups prefixes and keys by the region they are pinned to, and packs each group into as few
@@ -128,16 +128,16 @@ func splitIntoRequests(terms []string, pins region.Pins) (all []erasureRequest) 
 		for i, term := range byHome[home] {
 			quoted, _ := json.Marshal(term) // encoding a string cannot fail
 			if i == 0 || count == region.MaxSubjectPatterns || size+len(quoted) > maxErasureRequestBytes {
-				all, count, size = append(all, erasureRequest{home: home}), 0, 0
+				all, count, size = append(all, erasureRequest{pinnedRegion: home}), 0, 0
 			}
-			all[len(all)-1].add(term)
+			all[len(all)-1].addKeyOrPrefix(term)
 			count, size = count+1, size+len(quoted)+len(",")
 		}
 	}
 	return all
 }
 
-func (o *erasureRequest) add(term string) {
+func (o *erasureRequest) addKeyOrPrefix(term string) {
 	if region.IsErasurePrefix(term) {
 		o.Prefixes = append(o.Prefixes, term)
 	} else {
@@ -148,8 +148,8 @@ func (o *erasureRequest) add(term string) {
 // String returns the number of prefixes and keys. It omits their values, because the output may end up in logs.
 func (o erasureRequest) String() string {
 	text := pluralize(len(o.Prefixes), "prefix", "prefixes") + " and " + pluralize(len(o.Keys), "key", "keys")
-	if o.home != "" {
-		text += ", pinned to " + o.home
+	if o.pinnedRegion != "" {
+		text += ", pinned to " + o.pinnedRegion
 	}
 	return text
 }

@@ -14,16 +14,16 @@ import (
 )
 
 func TestReadTerms(t *testing.T) {
-	got, err := readSelectors(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"), true)
+	got, err := readErasurePatterns(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"), true)
 	if want := []string{"person/4/", "# no comment", "-1", "cart:4"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 	for _, bad := range []string{"person/4/ ", " cart:4", "a\tb", "/", "\xff", strings.Repeat("a", 257), strings.Repeat("a", 1<<20)} {
-		if got, err := readSelectors(strings.NewReader("a\n\n"+bad+"\nb\n"), true); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
+		if got, err := readErasurePatterns(strings.NewReader("a\n\n"+bad+"\nb\n"), true); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
 			t.Errorf("%.20q: got %d terms, %v", bad, len(got), err)
 		}
 	}
-	if _, err := readSelectors(strings.NewReader(strings.Repeat("a\n", maxSelectors+1)), false); err == nil {
+	if _, err := readErasurePatterns(strings.NewReader(strings.Repeat("a\n", maxErasurePatterns+1)), false); err == nil {
 		t.Error("a list has no limit")
 	}
 }
@@ -42,7 +42,7 @@ func TestReadTerms_RefusesLikelyMistakes(t *testing.T) {
 		"an invisible":     {"person/5/\u200b", "Zo\ufffd/"},
 	} {
 		for _, line := range lines {
-			_, err := readSelectors(strings.NewReader("a\n\n"+line), false)
+			_, err := readErasurePatterns(strings.NewReader("a\n\n"+line), false)
 			if want := fmt.Sprintf("line 3: %q seems to have %s", line, what); err == nil || !strings.HasPrefix(err.Error(), want) {
 				t.Errorf("got %v, want %s", err, want)
 			}
@@ -50,7 +50,7 @@ func TestReadTerms_RefusesLikelyMistakes(t *testing.T) {
 	}
 	keys := []string{"person/4/", "USER#42", "auth0|42/", "Zoë O'Brien/", "ada+x@example.com", "{user:4}:cart", "sale:50%", "-1", "顧客/4/"}
 	saved, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.Join(keys, "\r\n"))
-	if got, err := readSelectors(strings.NewReader(saved), false); err != nil || !slices.Equal(got, keys) {
+	if got, err := readErasurePatterns(strings.NewReader(saved), false); err != nil || !slices.Equal(got, keys) {
 		t.Errorf("got %q, %v, want %q", got, err, keys)
 	}
 }
@@ -70,8 +70,8 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 			t.Fatalf("an order of %s and %d bytes is wrong", o, len(body))
 		}
 		for _, term := range slices.Concat(subject.Prefixes, subject.Keys) {
-			if _, home := pins.Find(term); home != o.home {
-				t.Fatalf("%s is sent to %q", term, o.home)
+			if _, home := pins.Find(term); home != o.pinnedRegion {
+				t.Fatalf("%s is sent to %q", term, o.pinnedRegion)
 			}
 			sent = append(sent, term)
 		}

@@ -19,11 +19,11 @@ func showTrace(c *cli.Command) error {
 	if c.IsSet("f") || c.IsSet("n") {
 		return errors.New("-trace reads all lines that there are, and ends: leave out -f and -n")
 	}
-	id, err := traceID(c.String("trace"))
+	id, err := parseTraceID(c.String("trace"))
 	if err != nil {
 		return err
 	}
-	names, err := traceFiles(c)
+	names, err := logFilesToSearch(c)
 	if err != nil {
 		return err
 	}
@@ -40,11 +40,11 @@ func showTrace(c *cli.Command) error {
 		defer f.Close()
 		inputs = append(inputs, logview.Input{Name: name, Reader: f})
 	}
-	return explainTraceError(logView(c, nil).ShowTrace(id, inputs), id, inputs)
+	return explainTraceError(newLogView(c, nil).ShowTrace(id, inputs), id, inputs)
 }
 
-// traceID extracts the trace ID from a bare ID, a traceparent value, or a full traceparent header line.
-func traceID(given string) (string, error) {
+// parseTraceID extracts the trace ID from a bare ID, a traceparent value, or a full traceparent header line.
+func parseTraceID(given string) (string, error) {
 	text := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(given)), "traceparent:")
 	if headers, ok := traceparent.Parse([]string{text}, nil); ok {
 		return headers.ID(), nil
@@ -55,8 +55,8 @@ func traceID(given string) (string, error) {
 	return text, nil
 }
 
-// traceFiles returns the files to search: the arguments, or else the logs of the local regions and routers.
-func traceFiles(c *cli.Command) ([]string, error) {
+// logFilesToSearch returns the files to search: the arguments, or else the logs of the local regions and routers.
+func logFilesToSearch(c *cli.Command) ([]string, error) {
 	if c.Args().Present() {
 		return c.Args().Slice(), nil
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// TryCommands returns the commands that start and stop all regions on this machine.
-func TryCommands() []*cli.Command {
+// LocalStackCommands returns the commands that start and stop all regions on this machine.
+func LocalStackCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name:  "up",
@@ -33,40 +33,40 @@ func TryCommands() []*cli.Command {
 				&cli.BoolFlag{Name: "secure", Usage: "use TLS and tokens, from now on"},
 				program.JSONFlag(),
 			},
-			Action: WithInitializedStack(upWithFlags),
+			Action: WithInitializedStack(runUpWithFlags),
 		},
 		demoCommand(),
-		{Name: "down", Usage: "stop everything in order; data and logs are kept", Action: WithStack(down)},
-		{Name: "clean", Usage: "stop everything and delete all data and logs, and the credentials of up --secure", Action: WithStack(clean)},
-		boardsCommand(),
+		{Name: "down", Usage: "stop everything in order; data and logs are kept", Action: WithStack(runDown)},
+		{Name: "clean", Usage: "stop everything and delete all data and logs, and the credentials of up --secure", Action: WithStack(runClean)},
+		dashboardsCommand(),
 		{Name: "postgres", Usage: "find PostgreSQL, or install it, and print where its programs are", Action: findPostgres},
 	}
 }
 
-// upWithFlags enables TLS if --secure is set, and then starts the stack.
-func upWithFlags(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+// runUpWithFlags enables TLS if --secure is set, and then starts the stack.
+func runUpWithFlags(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !c.Bool("secure") {
-		return up(ctx, c, s)
+		return runUp(ctx, c, s)
 	}
 	if err := stack.EnableTLS(c.String("root")); err != nil {
 		return err
 	}
-	return WithStack(up)(ctx, c)
+	return WithStack(runUp)(ctx, c)
 }
 
-func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if err := start(ctx, c, s); err != nil {
+func runUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := startStack(ctx, c, s); err != nil {
 		return err
 	}
 	if c.Bool("json") {
-		return status(ctx, c, s, stack.StateReady, stack.StateDegraded)
+		return showStatus(ctx, c, s, stack.StateReady, stack.StateDegraded)
 	}
 	printWelcome(c.Root().Writer, s)
 	return nil
 }
 
-// start starts the processes that are not running, and prints progress and a summary.
-func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+// startStack starts the processes that are not running, and prints progress and a summary.
+func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
 	if warning := s.EphemeralPortWarning(); warning != "" {
 		fmt.Fprintln(program.ProgressWriter(c), warning)
@@ -108,16 +108,16 @@ func findPostgres(ctx context.Context, c *cli.Command) error {
 	return nil
 }
 
-func down(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if err := stop(ctx, c, s, s.Down); err != nil {
+func runDown(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := stopStack(ctx, c, s, s.Down); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.Root().Writer, "Pangea is down. Its data is kept: `pangea up` goes on from here.")
 	return nil
 }
 
-// stop shows a progress bar while it calls the given shutdown function, which is Stack.Down or Stack.Clean.
-func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
+// stopStack shows a progress bar while it calls the given shutdown function, which is Stack.Down or Stack.Clean.
+func stopStack(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
 	if s.Deployed() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}
@@ -126,8 +126,8 @@ func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.
 	return end(ctx, p.Report)
 }
 
-func clean(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if err := stop(ctx, c, s, s.Clean); err != nil {
+func runClean(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := stopStack(ctx, c, s, s.Clean); err != nil {
 		return err
 	}
 	fmt.Fprintln(c.Root().Writer, "Pangea is down; all data and logs are deleted.")

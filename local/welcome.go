@@ -16,8 +16,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// addressTable renders a table of the addresses that clients and operators use.
-func addressTable(topo *topology.Topology) string {
+// renderAddressTable renders a table of the addresses that clients and operators use.
+func renderAddressTable(topo *topology.Topology) string {
 	t := newTable(nil, "", "router", "region", "nats", "nats monitor", "postgres")
 	for _, r := range topo.Regions {
 		monitor := "http://" + r.NATSMonitor
@@ -34,7 +34,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
 	world := s.Topology()
 	first, last := world.Regions[0], world.Regions[len(world.Regions)-1]
 	near, far := world.Scheme()+"://"+first.Router, world.Scheme()+"://"+last.Router
-	fmt.Fprintf(out, "%s\nWatch: %s/console\n", addressTable(world), near)
+	fmt.Fprintf(out, "%s\nWatch: %s/console\n", renderAddressTable(world), near)
 	printLoginHint(out, world)
 	fmt.Fprintf(out, `Try:
   %[1]s -X POST %[3]s/counter/a/incr
@@ -55,7 +55,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
 func printLoginHint(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
-			shellPath(trust.AuthorityFile(dir)), shellPath(filepath.Dir(trust.TokenFile(dir, trust.RoleReader))))
+			formatPathForShell(trust.AuthorityFile(dir)), formatPathForShell(filepath.Dir(trust.TokenFile(dir, trust.RoleReader))))
 	}
 }
 
@@ -66,20 +66,20 @@ func curlCommand(world *topology.Topology, role trust.Role) string {
 	if dir == "" {
 		return "curl"
 	}
-	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, shellPath(trust.AuthorityFile(dir)), shellPath(trust.TokenFile(dir, role)))
+	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, formatPathForShell(trust.AuthorityFile(dir)), formatPathForShell(trust.TokenFile(dir, role)))
 }
 
-var shellSafePath = regexp.MustCompile(`^[\w./][\w./-]*$`)
+var shellSafePathPattern = regexp.MustCompile(`^[\w./][\w./-]*$`)
 
-// shellPath formats path for pasting into a shell: relative to the working directory if it is below it, and quoted if
+// formatPathForShell formats path for pasting into a shell: relative to the working directory if it is below it, and quoted if
 // necessary.
-func shellPath(path string) string {
+func formatPathForShell(path string) string {
 	if here, err := os.Getwd(); err == nil {
 		if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
 			path = below
 		}
 	}
-	if shellSafePath.MatchString(path) {
+	if shellSafePathPattern.MatchString(path) {
 		return path
 	}
 	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"

@@ -56,7 +56,7 @@ func worldCommand() *cli.Command {
 				Description: "Use it when the remaining regions have no quorum for handles. They then elect owners without the\n" +
 					"lost regions. If a lost region is still running, the claims and releases that it accepts are void.",
 				Flags:  []cli.Flag{program.JSONFlag()},
-				Action: recoverWorld,
+				Action: forceRemoveLostRegions,
 			},
 		},
 	})

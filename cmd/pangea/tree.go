@@ -64,9 +64,9 @@ func rootCommand() *cli.Command {
 		HideHelpCommand:       true,
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
-			inCategory("1. Try a world on this machine", append(local.TryCommands(),
+			inCategory("1. Try a world on this machine", append(local.LocalStackCommands(),
 				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
-			inCategory("2. Operate a world, local or deployed", local.OperateCommands()...),
+			inCategory("2. Operate a world, local or deployed", local.OperatorCommands()...),
 			inCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
 			inCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
 				commandGroup("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
