@@ -101,7 +101,7 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 	return program.PrintResult(c, list, func(out io.Writer) {
 		t := newTable(out, "holder", "serial", "hosts", "expires", "state")
 		for _, one := range list {
-			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.StateWithReason()})
+			t.AppendRow(table.Row{one.HolderName, one.Serial, strings.Join(one.Hosts, " "), formatDate(one.Expires), one.StateWithReason()})
 		}
 		t.Render()
 	})
@@ -117,7 +117,7 @@ func formatDate(t time.Time) string {
 // formatExpiry returns the certificate's expiry date. Any explanation of its state, such as a CA that expires earlier,
 // follows in parentheses.
 func formatExpiry(c cert.Certificate) string {
-	return strings.TrimSuffix(formatDate(c.Expires)+" ("+c.Reason+")", " ()")
+	return strings.TrimSuffix(formatDate(c.Expires)+" ("+c.StateReason+")", " ()")
 }
 
 func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
@@ -131,7 +131,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, formatExpiry(next), formatPathForShell(next.File))
+		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.HolderName, formatExpiry(next), formatPathForShell(next.File))
 		if former.State == cert.Valid || former.State == cert.RenewalDue || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
 				former.Serial, formatDate(former.Expires), formatPathForShell(trust.RevocationListFile(world.TrustDir())))
@@ -174,7 +174,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is valid until %s. Its file has its key too:\n  curl --cacert %s --cert %s https://%s/status\n",
-		made.Name, formatExpiry(made), formatPathForShell(trust.AuthorityFile(world.TrustDir())), formatPathForShell(made.File), world.Regions[0].Router)
+		made.HolderName, formatExpiry(made), formatPathForShell(trust.AuthorityFile(world.TrustDir())), formatPathForShell(made.File), world.Regions[0].Router)
 	return nil
 }
 
@@ -189,12 +189,12 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	if err := d.Revoke(one); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, formatPathForShell(trust.RevocationListFile(world.TrustDir())))
-	if one.ID != one.Serial {
+	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.HolderName, one.Serial, formatPathForShell(trust.RevocationListFile(world.TrustDir())))
+	if one.RevocationID != one.Serial {
 		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
 	}
 	if _, runs := trust.ServerHosts(world)[one.Holder]; runs {
-		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.Name)
+		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.HolderName)
 	}
 	return nil
 }

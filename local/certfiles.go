@@ -50,7 +50,7 @@ func checkServerCerts(world *topology.Topology, d cert.Directory) error {
 	var bad, requests []string
 	for _, c := range list {
 		if hosts, needed := trust.ServerHosts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.RenewalDue {
-			bad = append(bad, c.Name+" is "+c.StateWithReason())
+			bad = append(bad, c.HolderName+" is "+c.StateWithReason())
 			requests = append(requests, d.DescribeSigningRequest(c.Holder, hosts))
 		}
 	}

@@ -42,18 +42,18 @@ func (d Directory) Find(name string) (Certificate, error) {
 	var names []string
 	for _, c := range list {
 		if c.Holder != (trust.Identity{}) {
-			if c.Name == name {
+			if c.HolderName == name {
 				return c, nil
 			}
-			names = append(names, c.Name)
+			names = append(names, c.HolderName)
 		}
 	}
 	return Certificate{}, fmt.Errorf("there is no certificate %q: name one of %s", name, strings.Join(names, ", "))
 }
 
 var (
-	personName = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
-	hostName   = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
+	personNamePattern = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
+	hostNamePattern   = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
 )
 
 // Issue creates a client certificate for a person or application. It fails if one exists already.
@@ -62,7 +62,7 @@ func (d Directory) Issue(role, name string, validity time.Duration) (Certificate
 	if h.IsServer() || h.Role() == trust.RoleNone {
 		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
 	}
-	if !personName.MatchString(name) {
+	if !personNamePattern.MatchString(name) {
 		return Certificate{}, fmt.Errorf("name %q: want up to 64 characters of A-Z a-z 0-9 _ . @ -", name)
 	}
 	if _, err := os.Stat(trust.CertificateFile(d.path, h)); err == nil {
@@ -75,11 +75,11 @@ func (d Directory) Issue(role, name string, validity time.Duration) (Certificate
 // certificate's hosts, the holder's hosts in topology.yaml, and extraHosts.
 func (d Directory) Renew(previous Certificate, extraHosts []string, validity time.Duration) (Certificate, error) {
 	for _, host := range extraHosts {
-		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
+		if net.ParseIP(host) == nil && !hostNamePattern.MatchString(host) {
 			return previous, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
 		}
 	}
-	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(previous.Hosts, trust.ServerHosts(d.world)[previous.Holder], extraHosts))))
+	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(previous.Hosts, trust.ServerHosts(d.topo)[previous.Holder], extraHosts))))
 	if _, err := d.List(); err != nil {
 		return previous, err
 	}
@@ -91,7 +91,7 @@ func (d Directory) Renew(previous Certificate, extraHosts []string, validity tim
 	}
 	next, err := d.Find(previous.Holder.String())
 	if err == nil && next.State != Valid && next.State != RenewalDue {
-		err = fmt.Errorf("the new certificate of %s is %s. Check its authority with `pangea cert show`", next.Name, next.StateWithReason())
+		err = fmt.Errorf("the new certificate of %s is %s. Check its authority with `pangea cert show`", next.HolderName, next.StateWithReason())
 	}
 	return next, err
 }
@@ -106,13 +106,13 @@ func (d Directory) Revoke(c Certificate) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if strings.Contains("\n"+string(lines), "\n"+c.ID+" #") {
+	if strings.Contains("\n"+string(lines), "\n"+c.RevocationID+" #") {
 		return nil
 	}
 	if len(lines) > 0 && lines[len(lines)-1] != '\n' {
 		lines = append(lines, '\n')
 	}
-	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.ID, c.Name, c.Expires.Format(time.DateOnly))
+	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.RevocationID, c.HolderName, c.Expires.Format(time.DateOnly))
 	// Replace the file atomically and keep it world-readable: running servers read it, possibly as another user.
 	if err := errors.Join(os.WriteFile(file+".next", lines, 0o644), os.Chmod(file+".next", 0o644)); err != nil {
 		return err

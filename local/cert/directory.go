@@ -30,22 +30,22 @@ const (
 
 // Certificate describes one certificate file in a Directory.
 type Certificate struct {
-	Name    string    `json:"holder"`
-	File    string    `json:"file"`
-	Serial  string    `json:"serial,omitempty"`
-	Hosts   []string  `json:"hosts,omitempty"`
-	Expires time.Time `json:"expires,omitzero"` // the earliest expiry in the certificate chain
-	State   State     `json:"state"`
-	Reason  string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
+	HolderName  string    `json:"holder"`
+	File        string    `json:"file"`
+	Serial      string    `json:"serial,omitempty"`
+	Hosts       []string  `json:"hosts,omitempty"`
+	Expires     time.Time `json:"expires,omitzero"` // the earliest expiry in the certificate chain
+	State       State     `json:"state"`
+	StateReason string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
 
-	Holder trust.Identity `json:"-"` // the identity that the certificate was issued to; zero for a CA certificate
-	ID     string         `json:"-"` // the certificate's identifier in the revocation list
+	Holder       trust.Identity `json:"-"` // the identity that the certificate was issued to; zero for a CA certificate
+	RevocationID string         `json:"-"` // the certificate's identifier in the revocation list
 }
 
 // Directory is the credentials directory named by the "trust" key of topology.yaml.
 type Directory struct {
-	world *topology.Topology
-	path  string
+	topo *topology.Topology
+	path string
 }
 
 // Open returns the credentials directory named in the topology, without reading it. It fails if the topology does not
@@ -59,23 +59,23 @@ func Open(world *topology.Topology) (Directory, error) {
 
 // List returns the CA certificates, followed by all existing or required certificates, sorted by name.
 func (d Directory) List() ([]Certificate, error) {
-	t, err := trust.Open(trust.ConfigFor(d.world, trust.Identity{}))
+	t, err := trust.Open(trust.ConfigFor(d.topo, trust.Identity{}))
 	if err != nil {
 		return nil, err
 	}
 	var list []Certificate
 	for _, a := range t.Authorities() {
-		list = append(list, Certificate{Name: "authority", File: trust.AuthorityFile(d.path)}.withDetails(a))
+		list = append(list, Certificate{HolderName: "authority", File: trust.AuthorityFile(d.path)}.withDetails(a))
 	}
-	holders, err := d.holders()
+	holders, err := d.listHolders()
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
-		list = append(list, d.inspect(t, holders[name]))
+		list = append(list, d.inspectCertificate(t, holders[name]))
 	}
 	return list, err
 }
 
-// holders returns, by name, every identity that has a certificate file or, as a server in topology.yaml, needs one.
-func (d Directory) holders() (map[string]trust.Identity, error) {
+// listHolders returns, by name, every identity that has a certificate file or, as a server in topology.yaml, needs one.
+func (d Directory) listHolders() (map[string]trust.Identity, error) {
 	holders := map[string]trust.Identity{}
 	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Identity{})))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -89,14 +89,14 @@ func (d Directory) holders() (map[string]trust.Identity, error) {
 			holders[name] = trust.PeerIdentity(name)
 		}
 	}
-	for h := range trust.ServerHosts(d.world) {
+	for h := range trust.ServerHosts(d.topo) {
 		holders[h.String()] = h
 	}
 	return holders, nil
 }
 
-func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
-	c := Certificate{Name: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
+func (d Directory) inspectCertificate(t *trust.Trust, h trust.Identity) Certificate {
+	c := Certificate{HolderName: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
 	found, err := t.InspectCertificate(h)
 	if found.Leaf != nil {
 		c = c.withDetails(found)
@@ -105,9 +105,9 @@ func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
 		return c
 	}
 	if err != nil {
-		c.State, c.Reason = Invalid, strings.TrimPrefix(err.Error(), c.File+": ")
-	} else if err := found.CheckHost(trust.ConfigFor(d.world, h).Host); err != nil {
-		c.State, c.Reason = WrongHost, err.Error()
+		c.State, c.StateReason = Invalid, strings.TrimPrefix(err.Error(), c.File+": ")
+	} else if err := found.CheckHost(trust.ConfigFor(d.topo, h).Host); err != nil {
+		c.State, c.StateReason = WrongHost, err.Error()
 	}
 	return c
 }
@@ -115,12 +115,12 @@ func (d Directory) inspect(t *trust.Trust, h trust.Identity) Certificate {
 // withDetails returns a copy of the Certificate with the serial number, hosts, expiry and state filled in from the
 // parsed certificate x.
 func (c Certificate) withDetails(x trust.CertStatus) Certificate {
-	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
+	c.Serial, c.RevocationID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {
 		c.Hosts = append(c.Hosts, ip.String())
 	}
 	if x.FirstToExpire != x.Leaf {
-		c.Reason = fmt.Sprintf("it expires with its authority %q", x.FirstToExpire.Subject)
+		c.StateReason = fmt.Sprintf("it expires with its authority %q", x.FirstToExpire.Subject)
 	}
 	switch now := time.Now(); {
 	case x.Revoked:
@@ -135,5 +135,5 @@ func (c Certificate) withDetails(x trust.CertStatus) Certificate {
 
 // StateWithReason returns "state: reason", or only the state if there is no reason.
 func (c Certificate) StateWithReason() string {
-	return strings.TrimSuffix(string(c.State)+": "+c.Reason, ": ")
+	return strings.TrimSuffix(string(c.State)+": "+c.StateReason, ": ")
 }

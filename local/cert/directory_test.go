@@ -50,7 +50,7 @@ func TestRenew_DoesNotOutliveTheAuthority(t *testing.T) {
 		trusttest.Write(t, trust.AuthorityFile(dir), root.Chain)
 		trusttest.Write(t, trust.AuthorityKeyFile(dir), root.Key)
 		got, err := d.Renew(cert.Certificate{Holder: trust.PeerIdentity("us")}, nil, year)
-		if (err != nil) != (validity < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.Reason == "") {
+		if (err != nil) != (validity < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.StateReason == "") {
 			t.Errorf("under an authority with %s left: %+v, %v", validity, got, err)
 		}
 	}
