@@ -49,7 +49,7 @@ func showLogs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	var sources []logview.Source
 	for _, name := range names {
-		sources = append(sources, logview.Source{Part: name, File: s.LogFile(name)})
+		sources = append(sources, logview.Source{ProcessName: name, File: s.LogFile(name)})
 	}
 	if !slices.ContainsFunc(sources, logview.Source.Exists) {
 		return errors.New("there is no log yet: `pangea up` starts the stack")

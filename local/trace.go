@@ -27,10 +27,10 @@ func showTrace(c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	var inputs []logview.Input
+	var inputs []logview.NamedReader
 	for _, name := range names {
 		if name == "-" {
-			inputs = append(inputs, logview.Input{Name: "standard input", Reader: c.Root().Reader})
+			inputs = append(inputs, logview.NamedReader{Name: "standard input", Reader: c.Root().Reader})
 			continue
 		}
 		f, err := os.Open(name)
@@ -38,7 +38,7 @@ func showTrace(c *cli.Command) error {
 			return fmt.Errorf("%w: with -trace the arguments are files, or - for standard input", err)
 		}
 		defer f.Close()
-		inputs = append(inputs, logview.Input{Name: name, Reader: f})
+		inputs = append(inputs, logview.NamedReader{Name: name, Reader: f})
 	}
 	return explainTraceError(newLogView(c, nil).ShowTrace(id, inputs), id, inputs)
 }
@@ -81,8 +81,8 @@ func logFilesToSearch(c *cli.Command) ([]string, error) {
 	return files, nil
 }
 
-func explainTraceError(err error, id string, inputs []logview.Input) error {
-	if !errors.Is(err, logview.ErrNoTrace) {
+func explainTraceError(err error, id string, inputs []logview.NamedReader) error {
+	if !errors.Is(err, logview.ErrTraceNotFound) {
 		return err
 	}
 	where := inputs[0].Name

@@ -70,8 +70,8 @@ func newTrace() (id, parent string) {
 func (w *tracedWorld) steps(t *testing.T, id string) (all []string) {
 	t.Helper()
 	var out bytes.Buffer
-	err := logview.NewJSON(&out, 0, nil).ShowTrace(id, []logview.Input{{Reader: strings.NewReader(w.log.String())}})
-	if err != nil && !errors.Is(err, logview.ErrNoTrace) {
+	err := logview.NewJSON(&out, 0, nil).ShowTrace(id, []logview.NamedReader{{Reader: strings.NewReader(w.log.String())}})
+	if err != nil && !errors.Is(err, logview.ErrTraceNotFound) {
 		t.Fatal(err)
 	}
 	for text := range strings.Lines(out.String()) {

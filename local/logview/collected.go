@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// parseCollected parses a region or router log line that may have passed through a log collector. It accepts the raw
+// parseCollectedLine parses a region or router log line that may have passed through a log collector. It accepts the raw
 // line, the line with a journalctl or docker prefix, and the JSON of `journalctl -o json` or `pangea logs -json`. The
 // process name is derived from the line's attributes.
-func parseCollected(text string) line {
+func parseCollectedLine(text string) logLine {
 	var journal struct {
 		Message string `json:"MESSAGE"`
 		Cursor  string `json:"__CURSOR"`
@@ -22,15 +22,15 @@ func parseCollected(text string) line {
 		text = text[at+1:]
 	}
 	l := parse("", text)
-	if l.part = "region-" + l.attr("region"); l.attr("router") != "" {
-		l.part = "router-" + l.attr("router")
+	if l.processName = "region-" + l.attr("region"); l.attr("router") != "" {
+		l.processName = "router-" + l.attr("router")
 	}
 	l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == "part" })
 	return l
 }
 
 // attr returns the value of the attribute key, or "" if the line lacks it.
-func (l line) attr(key string) string {
+func (l logLine) attr(key string) string {
 	for _, a := range l.attrs {
 		if a.Key == key {
 			return a.Value.String()
@@ -39,8 +39,8 @@ func (l line) attr(key string) string {
 	return ""
 }
 
-// entryID returns the origin, epoch and sequence number of the replication log entry that the line refers to, or "".
-func (l line) entryID() string {
+// replicationEntryID returns the origin, epoch and sequence number of the replication log entry that the line refers to, or "".
+func (l logLine) replicationEntryID() string {
 	if l.attr("seq") == "" {
 		return ""
 	}

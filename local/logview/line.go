@@ -11,27 +11,27 @@ import (
 	"time"
 )
 
-type line struct {
-	part  string
-	time  time.Time // zero if the line has no timestamp
-	level slog.Level
-	text  string
-	attrs []slog.Attr
+type logLine struct {
+	processName string
+	time        time.Time // zero if the line has no timestamp
+	level       slog.Level
+	text        string
+	attrs       []slog.Attr
 }
 
 // parse parses a log line in slog, Postgres or JSON format. Any other line is kept as plain text.
-func parse(part, text string) line {
-	for _, form := range []func(string) (line, bool){parseSlog, parsePostgres, parseJSON} {
+func parse(part, text string) logLine {
+	for _, form := range []func(string) (logLine, bool){parseSlog, parsePostgres, parseJSON} {
 		if l, ok := form(text); ok {
-			l.part = part
+			l.processName = part
 			return l
 		}
 	}
-	return line{part: part, text: text}
+	return logLine{processName: part, text: text}
 }
 
 // parseSlog is the inverse of slog.TextHandler.
-func parseSlog(text string) (l line, ok bool) {
+func parseSlog(text string) (l logLine, ok bool) {
 	if !strings.HasPrefix(text, "time=") {
 		return l, false
 	}
@@ -40,7 +40,7 @@ func parseSlog(text string) (l line, ok bool) {
 		if !found {
 			return l, false
 		}
-		value, after, valid := cutValue(rest)
+		value, after, valid := cutAttrValue(rest)
 		if !valid {
 			return l, false
 		}
@@ -52,8 +52,8 @@ func parseSlog(text string) (l line, ok bool) {
 	return l, !l.time.IsZero()
 }
 
-// cutValue splits text into the leading attribute value, unquoted if necessary, and the remainder.
-func cutValue(text string) (value, rest string, ok bool) {
+// cutAttrValue splits text into the leading attribute value, unquoted if necessary, and the remainder.
+func cutAttrValue(text string) (value, rest string, ok bool) {
 	if !strings.HasPrefix(text, `"`) {
 		value, rest, _ = strings.Cut(text, " ")
 		return value, rest, true
@@ -67,7 +67,7 @@ func cutValue(text string) (value, rest string, ok bool) {
 }
 
 // setStandardField stores value if key names the time, level or message, and reports whether it did.
-func (l *line) setStandardField(key, value string) bool {
+func (l *logLine) setStandardField(key, value string) bool {
 	switch key {
 	case "time":
 		l.time, _ = time.Parse(time.RFC3339Nano, value)
@@ -81,11 +81,11 @@ func (l *line) setStandardField(key, value string) bool {
 	return true
 }
 
-// postgresLine matches a Postgres log line written with log_line_prefix '%m [%p] '.
-var postgresLine = regexp.MustCompile(`^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}) UTC \[(\d+)\] (\w+):  (.*)$`)
+// postgresLinePattern matches a Postgres log line written with log_line_prefix '%m [%p] '.
+var postgresLinePattern = regexp.MustCompile(`^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}) UTC \[(\d+)\] (\w+):  (.*)$`)
 
-func parsePostgres(text string) (l line, ok bool) {
-	m := postgresLine.FindStringSubmatch(text)
+func parsePostgres(text string) (l logLine, ok bool) {
+	m := postgresLinePattern.FindStringSubmatch(text)
 	if m == nil {
 		return l, false
 	}
@@ -104,7 +104,7 @@ func parsePostgres(text string) (l line, ok bool) {
 }
 
 // parseJSON parses a line in zerolog's JSON format, which toxiproxy uses.
-func parseJSON(text string) (l line, ok bool) {
+func parseJSON(text string) (l logLine, ok bool) {
 	var fields map[string]any
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber() // otherwise 1000000 would print as 1e+06

@@ -10,7 +10,7 @@ import (
 
 // sortableLine is a log line with the time used to sort it, which may be later than its timestamp.
 type sortableLine struct {
-	line
+	logLine
 	sortTime time.Time
 }
 
@@ -24,27 +24,27 @@ func (p *sortableLine) moveAfter(t time.Time) {
 // sortCausally sorts the log lines of a request trace by time. Timestamps are coarse and clocks differ, so it enforces
 // two more rules. Lines of one process keep their order. A replicated write appears as committed, shipped, received and
 // merged, in that order.
-func sortCausally(lines []line) []line {
-	slices.SortStableFunc(lines, func(a, b line) int { return a.time.Compare(b.time) })
+func sortCausally(lines []logLine) []logLine {
+	slices.SortStableFunc(lines, func(a, b logLine) int { return a.time.Compare(b.time) })
 	all, last := make([]sortableLine, len(lines)), map[string]time.Time{}
 	for i, l := range lines {
-		all[i] = sortableLine{l, l.time.Add(time.Duration(l.stageRank()) * time.Microsecond)}
+		all[i] = sortableLine{l, l.time.Add(time.Duration(l.requestStageRank()) * time.Microsecond)}
 		if l.attr(trace.IDAttrKey) != "" {
-			all[i].moveAfter(last[l.part])
-			last[l.part] = all[i].sortTime
+			all[i].moveAfter(last[l.processName])
+			last[l.processName] = all[i].sortTime
 		}
 	}
-	orderStages(all)
+	orderReplicationStages(all)
 	slices.SortStableFunc(all, func(a, b sortableLine) int { return a.sortTime.Compare(b.sortTime) })
 	for i := range all {
-		lines[i] = all[i].line
+		lines[i] = all[i].logLine
 	}
 	return lines
 }
 
-// stageRank returns the position of the line's message in the normal course of a request. It breaks ties between equal
+// requestStageRank returns the position of the line's message in the normal course of a request. It breaks ties between equal
 // timestamps.
-func (l line) stageRank() int {
+func (l logLine) requestStageRank() int {
 	const routerResponded = "the router has responded"
 	text := l.text
 	if text == trace.MsgResponseSent && l.attr("router") != "" {
@@ -53,9 +53,9 @@ func (l line) stageRank() int {
 	return slices.Index([]string{trace.MsgRequestRouted, trace.MsgRequestReceived, region.EntryCommitted, trace.MsgResponseSent, routerResponded, region.EntryShipped, region.EntryReceived, region.EntryMerged}, text)
 }
 
-// orderStages adjusts sort times so that each replication log entry appears as committed, shipped, received and merged,
+// orderReplicationStages adjusts sort times so that each replication log entry appears as committed, shipped, received and merged,
 // in that order. The given lines must already be sorted by time.
-func orderStages(all []sortableLine) {
+func orderReplicationStages(all []sortableLine) {
 	type reached struct{ entry, stage, part string }
 	first := map[reached]time.Time{}
 	for _, stage := range []string{region.EntryCommitted, region.EntryShipped, region.EntryReceived, region.EntryMerged} {
@@ -64,11 +64,11 @@ func orderStages(all []sortableLine) {
 			if p.text != stage {
 				continue
 			}
-			entry, origin := p.entryID(), "region-"+p.attr("origin")
+			entry, origin := p.replicationEntryID(), "region-"+p.attr("origin")
 			p.moveAfter(first[reached{entry, region.EntryCommitted, origin}])
 			p.moveAfter(first[reached{entry, region.EntryShipped, origin}])
-			p.moveAfter(first[reached{entry, region.EntryReceived, p.part}])
-			if here := (reached{entry, stage, p.part}); first[here].IsZero() {
+			p.moveAfter(first[reached{entry, region.EntryReceived, p.processName}])
+			if here := (reached{entry, stage, p.processName}); first[here].IsZero() {
 				first[here] = p.sortTime
 			}
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// ErrNoTrace means that no line has the trace id.
-var ErrNoTrace = errors.New("no line has the trace")
+// ErrTraceNotFound means that no line has the trace id.
+var ErrTraceNotFound = errors.New("no line has the trace")
 
 // Limits of a search for a trace.
 const (
@@ -22,24 +22,24 @@ const (
 	maxTraceLines = 100_000  // a trace with more lines is an error
 )
 
-// Input is a named stream of log lines from any number of regions and routers, in any order.
-type Input struct {
+// NamedReader is a named stream of log lines from any number of regions and routers, in any order.
+type NamedReader struct {
 	Name string
 	io.Reader
 }
 
 // ShowTrace prints, in causal order, the log lines that carry the given trace ID. It includes the lines about the
 // replication of the traced writes.
-func (v *View) ShowTrace(id string, inputs []Input) error {
+func (v *View) ShowTrace(id string, inputs []NamedReader) error {
 	lines, err := findTraceLines(id, inputs)
 	if err != nil {
 		return err
 	}
 	for _, l := range lines {
-		v.nameWidth = max(v.nameWidth, len(l.part))
+		v.processNameWidth = max(v.processNameWidth, len(l.processName))
 	}
 	for _, l := range sortCausally(lines) {
-		if !v.json { // drop the attributes that repeat the trace ID or the process name
+		if !v.jsonOutput { // drop the attributes that repeat the trace ID or the process name
 			l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == trace.IDAttrKey || a.Key == "region" || a.Key == "router" })
 		}
 		l.time = l.time.Local()
@@ -52,29 +52,29 @@ func (v *View) ShowTrace(id string, inputs []Input) error {
 
 // traceSearch collects the log lines of one trace.
 type traceSearch struct {
-	id      string
-	found   []line
-	entries map[string]bool // IDs of the replication log entries that the trace's lines refer to
+	traceID             string
+	matchedLines        []logLine
+	replicationEntryIDs map[string]bool // IDs of the replication log entries that the trace's lines refer to
 }
 
 // findTraceLines returns the log lines of trace id. It reads each input only once, because it may be a pipe. Lines
 // about a replication log entry can precede the line that links the entry to the trace, so they are spooled to a
 // temporary file for a second pass.
-func findTraceLines(id string, inputs []Input) ([]line, error) {
+func findTraceLines(id string, inputs []NamedReader) ([]logLine, error) {
 	later, err := os.CreateTemp("", "pangea-trace-")
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary file: %w: set TMPDIR to a folder with free space", err)
 	}
 	defer later.Close()
 	_ = os.Remove(later.Name()) // the open descriptor keeps the file usable
-	s, kept := &traceSearch{id: id, entries: map[string]bool{}}, bufio.NewWriter(later)
+	s, kept := &traceSearch{traceID: id, replicationEntryIDs: map[string]bool{}}, bufio.NewWriter(later)
 	for _, in := range inputs {
-		if err := eachLine(in, func(text string) error { return s.matchTraceID(text, kept) }); err != nil {
+		if err := forEachLine(in, func(text string) error { return s.collectByTraceID(text, kept) }); err != nil {
 			return nil, fmt.Errorf("read %s: %w", in.Name, err)
 		}
 	}
-	if len(s.found) == 0 {
-		return nil, ErrNoTrace
+	if len(s.matchedLines) == 0 {
+		return nil, ErrTraceNotFound
 	}
 	if err := kept.Flush(); err != nil {
 		return nil, fmt.Errorf("%w: set TMPDIR to a folder with free space", err)
@@ -82,46 +82,46 @@ func findTraceLines(id string, inputs []Input) ([]line, error) {
 	if _, err := later.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	err = eachLine(later, s.matchEntry)
-	return s.found, err
+	err = forEachLine(later, s.collectByEntryID)
+	return s.matchedLines, err
 }
 
-// matchTraceID is the first pass of the search: it collects a log line that carries the trace ID. Other lines that may
+// collectByTraceID is the first pass of the search: it collects a log line that carries the trace ID. Other lines that may
 // mention a replication log entry are saved to the given writer for the second pass.
-func (s *traceSearch) matchTraceID(text string, later *bufio.Writer) error {
-	if !strings.Contains(text, s.id) {
+func (s *traceSearch) collectByTraceID(text string, later *bufio.Writer) error {
+	if !strings.Contains(text, s.traceID) {
 		if strings.Contains(text, "seq") {
 			_, _ = later.WriteString(text + "\n") // Flush reports any write error
 		}
 		return nil
 	}
-	l := parseCollected(text)
-	if l.attr(trace.IDAttrKey) != s.id {
+	l := parseCollectedLine(text)
+	if l.attr(trace.IDAttrKey) != s.traceID {
 		return nil
 	}
-	if entry := l.entryID(); entry != "" {
-		s.entries[entry] = true
+	if entry := l.replicationEntryID(); entry != "" {
+		s.replicationEntryIDs[entry] = true
 	}
 	return s.add(l)
 }
 
-// matchEntry is the second pass of the search: it collects a log line about a replication log entry that contains a
+// collectByEntryID is the second pass of the search: it collects a log line about a replication log entry that contains a
 // traced write. Lines that carry another trace's ID are skipped.
-func (s *traceSearch) matchEntry(text string) error {
-	if l := parseCollected(text); s.entries[l.entryID()] && l.attr(trace.IDAttrKey) == "" {
+func (s *traceSearch) collectByEntryID(text string) error {
+	if l := parseCollectedLine(text); s.replicationEntryIDs[l.replicationEntryID()] && l.attr(trace.IDAttrKey) == "" {
 		return s.add(l)
 	}
 	return nil
 }
 
-func (s *traceSearch) add(l line) error {
-	if s.found = append(s.found, l); len(s.found) > maxTraceLines {
+func (s *traceSearch) add(l logLine) error {
+	if s.matchedLines = append(s.matchedLines, l); len(s.matchedLines) > maxTraceLines {
 		return fmt.Errorf("the trace has more than %d lines: give the logs of a shorter time", maxTraceLines)
 	}
 	return nil
 }
 
-func eachLine(r io.Reader, take func(string) error) error {
+func forEachLine(r io.Reader, take func(string) error) error {
 	lines := bufio.NewReaderSize(r, maxLineBytes)
 	for skips := false; ; {
 		text, more, err := lines.ReadLine()

@@ -64,13 +64,13 @@ var formats = map[string]func(string) string{
 
 func TestShowTrace_JoinsAndOrdersJournalsOfAnyFormat(t *testing.T) {
 	for name, format := range formats {
-		var inputs []Input
+		var inputs []NamedReader
 		for _, journal := range []string{journalOfEU, journalOfUS} {
 			text := strings.Repeat("x", maxLineBytes) + strings.SplitAfter(journalOfUS, "\n")[0] // too long
 			for l := range strings.Lines(journal) {
 				text += format(strings.TrimSuffix(l, "\n")) + "\n"
 			}
-			inputs = append(inputs, Input{name, strings.NewReader(strings.TrimSuffix(text, "\n"))})
+			inputs = append(inputs, NamedReader{name, strings.NewReader(strings.TrimSuffix(text, "\n"))})
 		}
 		var out bytes.Buffer
 		err, got := New(&out, false, 0, nil).ShowTrace(traced, inputs), ""
@@ -84,8 +84,8 @@ func TestShowTrace_JoinsAndOrdersJournalsOfAnyFormat(t *testing.T) {
 }
 
 func TestShowTrace_SaysThatThereIsNone(t *testing.T) {
-	err := New(t.Output(), false, 0, nil).ShowTrace(traced, []Input{{"eu", strings.NewReader(journalOfEU)}})
-	if !errors.Is(err, ErrNoTrace) {
+	err := New(t.Output(), false, 0, nil).ShowTrace(traced, []NamedReader{{"eu", strings.NewReader(journalOfEU)}})
+	if !errors.Is(err, ErrTraceNotFound) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -14,19 +14,19 @@ import (
 )
 
 type View struct {
-	sources   []Source
-	tailLines int
-	handler   slog.Handler
-	json      bool
-	color     bool
-	nameWidth int // the length of the longest process name
+	sources          []Source
+	tailLines        int
+	handler          slog.Handler
+	jsonOutput       bool
+	useColor         bool
+	processNameWidth int // the length of the longest process name
 }
 
 // New returns a View that prints the given number of lines from the end of each log file to out.
 func New(out io.Writer, color bool, lines int, sources []Source) *View {
-	v := &View{sources: sources, tailLines: lines, color: color}
+	v := &View{sources: sources, tailLines: lines, useColor: color}
 	for _, s := range sources {
-		v.nameWidth = max(v.nameWidth, len(s.Part))
+		v.processNameWidth = max(v.processNameWidth, len(s.ProcessName))
 	}
 	v.handler = tint.NewTextHandler(out, &tint.Options{Level: slog.LevelDebug, TimeFormat: "15:04:05.000", NoColor: !color})
 	return v
@@ -35,23 +35,23 @@ func New(out io.Writer, color bool, lines int, sources []Source) *View {
 // NewJSON is like New, but the view prints each line as a JSON object, with the process name in "part".
 func NewJSON(out io.Writer, lines int, sources []Source) *View {
 	v := New(out, false, lines, sources)
-	v.handler, v.json = slog.NewJSONHandler(out, &slog.HandlerOptions{Level: slog.LevelDebug}), true
+	v.handler, v.jsonOutput = slog.NewJSONHandler(out, &slog.HandlerOptions{Level: slog.LevelDebug}), true
 	return v
 }
 
 // Show prints the last lines of all sources. If follow is set, it then prints new lines until ctx is done.
 func (v *View) Show(ctx context.Context, follow bool) error {
-	var all []line
-	readers := make([]*reader, len(v.sources))
+	var all []logLine
+	readers := make([]*fileTailer, len(v.sources))
 	for i, s := range v.sources {
-		readers[i] = &reader{Source: s}
+		readers[i] = &fileTailer{Source: s}
 		lines, err := readers[i].tail(v.tailLines)
 		if err != nil {
 			return err
 		}
 		all = append(all, lines...)
 	}
-	slices.SortStableFunc(all, func(a, b line) int { return a.time.Compare(b.time) })
+	slices.SortStableFunc(all, func(a, b logLine) int { return a.time.Compare(b.time) })
 	for _, l := range all {
 		if err := v.write(l); err != nil {
 			return err
@@ -67,19 +67,19 @@ func (v *View) Show(ctx context.Context, follow bool) error {
 	return g.Wait()
 }
 
-func (v *View) write(l line) error {
-	if v.json {
+func (v *View) write(l logLine) error {
+	if v.jsonOutput {
 		r := slog.NewRecord(l.time, l.level, l.text, 0)
-		r.AddAttrs(append([]slog.Attr{slog.String("part", l.part)}, l.attrs...)...)
+		r.AddAttrs(append([]slog.Attr{slog.String("part", l.processName)}, l.attrs...)...)
 		return v.handler.Handle(context.Background(), r)
 	}
-	part := fmt.Sprintf("%-*s", v.nameWidth, l.part)
-	if v.color {
-		part = colorOf(l.part).Sprint(part)
+	part := fmt.Sprintf("%-*s", v.processNameWidth, l.processName)
+	if v.useColor {
+		part = processColor(l.processName).Sprint(part)
 	}
 	r := slog.NewRecord(l.time, l.level, part+" "+l.text, 0)
 	for _, a := range l.attrs {
-		if !isRedundantAttr(l.part, a) {
+		if !isRedundantAttr(l.processName, a) {
 			r.AddAttrs(a)
 		}
 	}
@@ -89,8 +89,8 @@ func (v *View) write(l line) error {
 // isRedundantAttr reports whether a log attribute only repeats the process name, as region=eu does for region-eu.
 func isRedundantAttr(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
 
-// colorOf returns the color for a process name. All processes of a region share one color.
-func colorOf(part string) text.Colors {
+// processColor returns the color for a process name. All processes of a region share one color.
+func processColor(part string) text.Colors {
 	colors := []text.Color{text.FgCyan, text.FgMagenta, text.FgBlue, text.FgGreen, text.FgYellow}
 	_, region, found := strings.Cut(part, "-")
 	if !found {
