@@ -78,11 +78,11 @@ func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	case !s.Alive("postgres-" + region):
 		return nil, fmt.Errorf("postgres-%s does not run: `pangea up` starts it", region)
 	}
-	return postgres.Environment(), nil
+	return postgres.EnvWithoutPGVars(), nil
 }
 
 func findPsql(ctx context.Context) (string, error) {
-	bin, err := postgres.Find(ctx)
+	bin, err := postgres.FindBinaries(ctx)
 	if err != nil {
 		return "", err
 	}

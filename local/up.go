@@ -100,7 +100,7 @@ func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 func findPostgres(ctx context.Context, c *cli.Command) error {
-	bin, err := postgres.Ensure(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
+	bin, err := postgres.EnsureInstalled(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {
 		return err
 	}

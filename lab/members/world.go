@@ -76,7 +76,7 @@ type portAllocator struct {
 func (p *portAllocator) allocate() string {
 	for p.err == nil {
 		var address string
-		if address, p.err = postgres.FreeAddress(); !p.taken[address] {
+		if address, p.err = postgres.UnusedLoopbackAddress(); !p.taken[address] {
 			p.taken[address] = true
 			return address
 		}

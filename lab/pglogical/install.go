@@ -12,7 +12,7 @@ import (
 
 // install finds a Postgres with pglogical and pgbench, and installs what is missing.
 func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
-	bin, err := postgres.Ensure(ctx, say)
+	bin, err := postgres.EnsureInstalled(ctx, say)
 	if err != nil {
 		return bin, err
 	}

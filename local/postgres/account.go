@@ -14,45 +14,45 @@ import (
 	"syscall"
 )
 
-// account is the operating system user that Postgres runs as. The zero value is the user of this process.
-type account struct{ credential *syscall.Credential }
+// osUser is the operating system user that Postgres runs as. The zero value is the user of this process.
+type osUser struct{ credential *syscall.Credential }
 
-// serverAccount returns the user to run Postgres as: the current user or, because Postgres refuses to run as root,
+// serverOSUser returns the user to run Postgres as: the current user or, because Postgres refuses to run as root,
 // "postgres" or "nobody".
-func serverAccount() (account, error) {
+func serverOSUser() (osUser, error) {
 	if os.Geteuid() != 0 {
-		return account{}, nil
+		return osUser{}, nil
 	}
 	for _, name := range []string{"postgres", "nobody"} {
 		if u, err := user.Lookup(name); err == nil {
 			uid, errUser := strconv.ParseUint(u.Uid, 10, 32)
 			gid, errGroup := strconv.ParseUint(u.Gid, 10, 32)
-			return account{&syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}, errors.Join(errUser, errGroup)
+			return osUser{&syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}, errors.Join(errUser, errGroup)
 		}
 	}
-	return account{}, errors.New("root cannot run PostgreSQL, and there is no user postgres or nobody to run it: create one, or start as another user")
+	return osUser{}, errors.New("root cannot run PostgreSQL, and there is no user postgres or nobody to run it: create one, or start as another user")
 }
 
 // command returns a command that runs as this OS user. Its working directory is /, because the user may not have access
 // to the current one. The caller's PG* variables, locale and time zone are not passed on.
-func (a account) command(ctx context.Context, path string, args ...string) *exec.Cmd {
+func (a osUser) command(ctx context.Context, path string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.Dir = "/"
-	cmd.Env = append(Environment(), "LC_ALL=C", "TZ=UTC")
+	cmd.Env = append(EnvWithoutPGVars(), "LC_ALL=C", "TZ=UTC")
 	if a.credential != nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: a.credential}
 	}
 	return cmd
 }
 
-// Environment returns the environment of this process without the PG* variables, such as PGSERVICE, so that the DSN
+// EnvWithoutPGVars returns the environment of this process without the PG* variables, such as PGSERVICE, so that the DSN
 // alone determines the connection to a Cluster.
-func Environment() []string {
+func EnvWithoutPGVars() []string {
 	return slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PG") })
 }
 
 // makeOwnedDir creates dir if necessary, and makes this OS user its owner.
-func (a account) makeOwnedDir(dir string) error {
+func (a osUser) makeOwnedDir(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (a account) makeOwnedDir(dir string) error {
 }
 
 // uid returns the OS user's numeric ID.
-func (a account) uid() int {
+func (a osUser) uid() int {
 	if a.credential == nil {
 		return os.Geteuid()
 	}
@@ -73,7 +73,7 @@ func (a account) uid() int {
 // checkOwnership returns an error if a Postgres data directory below the directory home belongs to another user, so
 // that Postgres could not read it. That happens if another user created the data, or if it was restored on a machine
 // with different user IDs.
-func (a account) checkOwnership(home string) error {
+func (a osUser) checkOwnership(home string) error {
 	clusters, _ := os.ReadDir(home) // the directory may not exist yet
 	for _, c := range clusters {
 		info, err := c.Info()
@@ -90,7 +90,7 @@ func (a account) checkOwnership(home string) error {
 
 // canStoreIn reports whether this OS user really owns dir and can write to it. A successful chown does not prove that,
 // because some file systems ignore chown.
-func (a account) canStoreIn(ctx context.Context, dir string) bool {
+func (a osUser) canStoreIn(ctx context.Context, dir string) bool {
 	d, ok := a.findDirAccess(ctx, dir)
-	return ok && a.commandWithAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.path(dir)).Run() == nil
+	return ok && a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.pathForChild(dir)).Run() == nil
 }

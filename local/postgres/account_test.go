@@ -8,7 +8,7 @@ import (
 // Where everybody may write, but files belong to root whoever makes them, as in folders that a virtual machine shares, PostgreSQL
 // refuses its data.
 func TestAccount_KeepsDataInWhatBelongsToIt(t *testing.T) {
-	a, err := serverAccount()
+	a, err := serverOSUser()
 	if err != nil {
 		t.Fatal(err)
 	}

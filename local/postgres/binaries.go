@@ -23,14 +23,14 @@ var ErrNotFound = errors.New("no PostgreSQL 15 or newer found")
 type Binaries struct {
 	Dir     string
 	Version int // the major version of Postgres
-	account account
+	runAs   osUser
 }
 
 func (b Binaries) Path(program string) string { return filepath.Join(b.Dir, program) }
 
-// Find searches the usual locations for a usable Postgres installation, and returns ErrNotFound if there is none.
+// FindBinaries searches the usual locations for a usable Postgres installation, and returns ErrNotFound if there is none.
 // $PANGEA_PG_BIN overrides the search.
-func Find(ctx context.Context) (Binaries, error) {
+func FindBinaries(ctx context.Context) (Binaries, error) {
 	if dir := os.Getenv("PANGEA_PG_BIN"); dir != "" {
 		b, err := inspectBinaries(ctx, dir)
 		if err != nil {
@@ -38,7 +38,7 @@ func Find(ctx context.Context) (Binaries, error) {
 		}
 		return b, nil
 	}
-	for _, dir := range searchDirs(ctx) {
+	for _, dir := range binarySearchPath(ctx) {
 		if b, err := inspectBinaries(ctx, dir); err == nil {
 			return b, nil
 		}
@@ -46,8 +46,8 @@ func Find(ctx context.Context) (Binaries, error) {
 	return Binaries{}, ErrNotFound
 }
 
-// searchDirs returns the directories to search for Postgres binaries, in order of preference.
-func searchDirs(ctx context.Context) []string {
+// binarySearchPath returns the directories to search for Postgres binaries, in order of preference.
+func binarySearchPath(ctx context.Context) []string {
 	var dirs []string
 	if path, err := exec.LookPath("postgres"); err == nil {
 		dirs = append(dirs, filepath.Dir(path))
@@ -69,21 +69,21 @@ func searchDirs(ctx context.Context) []string {
 	return dirs
 }
 
-var digits = regexp.MustCompile(`\d+`)
+var digitsPattern = regexp.MustCompile(`\d+`)
 
 // firstNumber returns the first integer in s. It extracts the major version from a path or from `postgres --version`.
 func firstNumber(s string) int {
-	n, _ := strconv.Atoi(digits.FindString(s)) // yields 0 if s has no digits
+	n, _ := strconv.Atoi(digitsPattern.FindString(s)) // yields 0 if s has no digits
 	return n
 }
 
 // inspectBinaries checks that dir holds a recent enough Postgres that the server's account can execute.
 func inspectBinaries(ctx context.Context, dir string) (Binaries, error) {
-	acct, err := serverAccount()
+	acct, err := serverOSUser()
 	if err != nil {
 		return Binaries{}, err
 	}
-	b := Binaries{Dir: dir, account: acct}
+	b := Binaries{Dir: dir, runAs: acct}
 	if _, err := os.Stat(b.Path("initdb")); err != nil {
 		return Binaries{}, err
 	}

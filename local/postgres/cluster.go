@@ -21,13 +21,13 @@ const User = "pangea"
 // Cluster is a data directory and the postmaster that may run on it. Its pid file, log and socket
 // are beside the directory.
 type Cluster struct {
-	dir            string
-	host, port     string
-	maxConnections int
-	bin            Binaries
-	access         dirAccess    // whether Postgres opens the data directory's parent by path or by inherited descriptor; set by PrepareStart
-	template       string       // optional data directory that Init copies instead of running initdb
-	remove         func() error // deletes a temporary cluster; nil for other clusters
+	dir             string
+	host, port      string
+	maxConnections  int
+	bin             Binaries
+	parentDirAccess dirAccess    // whether Postgres opens the data directory's parent by path or by inherited descriptor; set by PrepareStart
+	templateDataDir string       // optional data directory that Init copies instead of running initdb
+	removeTemporary func() error // deletes a temporary cluster; nil for other clusters
 }
 
 // New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. The directory
@@ -49,7 +49,7 @@ func (c *Cluster) Dir() string { return c.dir }
 // use. All clusters copied from one template share a Postgres system identifier.
 func (c *Cluster) SetTemplate(template string) {
 	if template != "" {
-		c.template = fmt.Sprintf("%s-%d", template, c.bin.Version)
+		c.templateDataDir = fmt.Sprintf("%s-%d", template, c.bin.Version)
 	}
 }
 
@@ -67,10 +67,10 @@ func (c *Cluster) Init(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(c.dir), os.RemoveAll(fresh)); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
-	if _, missing := os.Stat(c.template); c.template != "" && missing == nil {
+	if _, missing := os.Stat(c.templateDataDir); c.templateDataDir != "" && missing == nil {
 		err = c.copyTemplate(ctx, fresh)
 	} else {
-		err = c.create(ctx, fresh)
+		err = c.createDataDir(ctx, fresh)
 	}
 	if err != nil {
 		return err
@@ -78,26 +78,26 @@ func (c *Cluster) Init(ctx context.Context) error {
 	return os.Rename(fresh, c.dir)
 }
 
-// create initializes a data directory in dir, and saves a copy as the template if one is configured.
-func (c *Cluster) create(ctx context.Context, dir string) error {
-	if err := c.bin.account.makeOwnedDir(dir); err != nil {
+// createDataDir initializes a data directory in dir, and saves a copy as the template if one is configured.
+func (c *Cluster) createDataDir(ctx context.Context, dir string) error {
+	if err := c.bin.runAs.makeOwnedDir(dir); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
 	// Use small WAL segments, because commits wait while a segment is created: 10 ms for 4 MB, against 40 ms for the
 	// default of 16 MB.
-	if err := process.Run(c.program(ctx, "initdb", "-D", c.access.path(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
+	if err := process.Run(c.programCommand(ctx, "initdb", "-D", c.parentDirAccess.pathForChild(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
 		return err
 	}
-	create := c.program(ctx, "postgres", "--single", "-D", c.access.path(dir), "postgres")
+	create := c.programCommand(ctx, "postgres", "--single", "-D", c.parentDirAccess.pathForChild(dir), "postgres")
 	create.Stdin = strings.NewReader("CREATE DATABASE " + User + "\n")
-	if err := process.Run(create); err != nil || c.template == "" {
+	if err := process.Run(create); err != nil || c.templateDataDir == "" {
 		return err
 	}
-	next := c.template + "." + c.port // a unique name, because other clusters may create the template concurrently
+	next := c.templateDataDir + "." + c.port // a unique name, because other clusters may create the template concurrently
 	if err := errors.Join(os.RemoveAll(next), copyTree(ctx, dir, next)); err != nil {
 		return err
 	}
-	if os.Rename(next, c.template) != nil { // another cluster created the template first
+	if os.Rename(next, c.templateDataDir) != nil { // another cluster created the template first
 		return os.RemoveAll(next)
 	}
 	return nil
@@ -106,10 +106,10 @@ func (c *Cluster) create(ctx context.Context, dir string) error {
 // copyTemplate copies the template to dir and syncs it to disk, as initdb does. Otherwise a crash could lose files, and
 // commits would wait for the kernel's writeback.
 func (c *Cluster) copyTemplate(ctx context.Context, dir string) error {
-	if err := copyTree(ctx, c.template, dir); err != nil {
+	if err := copyTree(ctx, c.templateDataDir, dir); err != nil {
 		return err
 	}
-	return process.Run(c.program(ctx, "initdb", "--sync-only", "-D", c.access.path(dir)))
+	return process.Run(c.programCommand(ctx, "initdb", "--sync-only", "-D", c.parentDirAccess.pathForChild(dir)))
 }
 
 // copyTree copies a directory recursively, preserving ownership.
@@ -125,11 +125,11 @@ func (c *Cluster) checkVersion(written string) error {
 		c.dir, written, c.bin.Dir, c.bin.Version)
 }
 
-// Prepare readies the cluster for a start: it calls Init, writes the configuration, and removes the stale files of a
+// PrepareStart readies the cluster for a start: it calls Init, writes the configuration, and removes the stale files of a
 // killed server. The server must not be running.
-func (c *Cluster) Prepare(ctx context.Context) error {
+func (c *Cluster) PrepareStart(ctx context.Context) error {
 	home, ok := filepath.Dir(c.dir), false
-	if c.access, ok = c.bin.account.findDirAccess(ctx, home); !ok {
+	if c.parentDirAccess, ok = c.bin.runAs.findDirAccess(ctx, home); !ok {
 		return fmt.Errorf("the user of PostgreSQL cannot enter %s", home)
 	}
 	if err := c.Init(ctx); err != nil {
@@ -148,27 +148,27 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 	if err := os.RemoveAll(c.socketDir()); err != nil {
 		return fmt.Errorf("remove stale socket: %w", err)
 	}
-	return c.bin.account.makeOwnedDir(c.socketDir())
+	return c.bin.runAs.makeOwnedDir(c.socketDir())
 }
 
-// Command returns the command that runs the Postgres server, logging to stderr. Call PrepareStart first.
-func (c *Cluster) Command() *exec.Cmd {
-	return c.program(context.Background(), "postgres", "-D", c.access.path(c.dir))
+// ServerCommand returns the command that runs the Postgres server, logging to stderr. Call PrepareStart first.
+func (c *Cluster) ServerCommand() *exec.Cmd {
+	return c.programCommand(context.Background(), "postgres", "-D", c.parentDirAccess.pathForChild(c.dir))
 }
 
-func (c *Cluster) program(ctx context.Context, name string, args ...string) *exec.Cmd {
-	return c.bin.account.commandWithAccess(ctx, c.access, c.bin.Path(name), args...)
+func (c *Cluster) programCommand(ctx context.Context, name string, args ...string) *exec.Cmd {
+	return c.bin.runAs.commandWithDirAccess(ctx, c.parentDirAccess, c.bin.Path(name), args...)
 }
 
-// maxSocketPath is the longest path of a unix socket that every system accepts.
-const maxSocketPath = 103
+// maxSocketPathLen is the longest path of a unix socket that every system accepts.
+const maxSocketPathLen = 103
 
 // socketDir returns the directory for the server's Unix socket. It is next to the data directory rather than inside,
 // because other users cannot enter the data directory. If that path is too long for a socket or unsafe in a connection
 // string, a directory in /tmp is used.
 func (c *Cluster) socketDir() string {
 	dir := c.dir + ".socket"
-	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && shellSafePath.MatchString(dir) {
+	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPathLen && shellSafePathPattern.MatchString(dir) {
 		return dir
 	}
 	sum := sha256.Sum256([]byte(c.dir))

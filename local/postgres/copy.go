@@ -14,10 +14,10 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// copyLinkedClusters gives a copy of a stack's folder its own Postgres data, because its symlink still points to the
+// copySymlinkedClusters gives a copy of a stack's folder its own Postgres data, because its symlink still points to the
 // original's data. It copies the data directories from the symlink's target to the directory given as beside, and
 // removes the symlink. It can be retried after an interruption.
-func copyLinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
+func copySymlinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {
 		return "", err

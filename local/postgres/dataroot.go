@@ -15,39 +15,39 @@ import (
 // folder. Builds up to commit 210faf3 also used it whenever that user could not enter the folder.
 const systemDataDir = "/var/lib/pangea"
 
-// DataRoot returns the real location of dir, the parent of a stack's Postgres data directories. That is normally dir
+// ResolveDataRoot returns the real location of dir, the parent of a stack's Postgres data directories. That is normally dir
 // itself, or its target if dir is a symlink.
 //
 // If the symlink was copied along with the stack's folder, its target belongs to the original stack. The result is then
 // dir + ".own".
-func DataRoot(dir string) string {
+func ResolveDataRoot(dir string) string {
 	beside := dir + ".own"
 	if _, err := os.Lstat(beside); err == nil {
-		return DataRoot(beside)
+		return ResolveDataRoot(beside)
 	}
 	target, err := os.Readlink(dir)
 	switch {
 	case err != nil:
 		return dir
-	case linkOwnsTarget(dir, target):
+	case isOriginalSymlink(dir, target):
 		return target
 	}
 	return beside
 }
 
-// linkOwnsTarget reports whether link is the original symlink created for target, rather than a copy.
-func linkOwnsTarget(link, target string) bool {
-	owner, err := os.ReadFile(ownerFile(target))
+// isOriginalSymlink reports whether link is the original symlink created for target, rather than a copy.
+func isOriginalSymlink(link, target string) bool {
+	owner, err := os.ReadFile(symlinkIdentityFile(target))
 	if errors.Is(err, os.ErrNotExist) {
-		return linkPredatesClusters(link, target)
+		return symlinkPredatesClusters(link, target)
 	}
-	return err == nil && string(owner) == linkIdentity(link)
+	return err == nil && string(owner) == symlinkIdentity(link)
 }
 
-// linkPredatesClusters reports whether the symlink is older than every Postgres data directory in its target. That
+// symlinkPredatesClusters reports whether the symlink is older than every Postgres data directory in its target. That
 // distinguishes the original symlink, created before the data, from a later copy. It is the fallback for builds up to
 // commit 210faf3, which did not record the original's identity.
-func linkPredatesClusters(link, target string) bool {
+func symlinkPredatesClusters(link, target string) bool {
 	var s unix.Stat_t
 	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes PG_VERSION once, so its mtime is the cluster's creation time
 	if err != nil || unix.Lstat(link, &s) != nil {
@@ -59,12 +59,12 @@ func linkPredatesClusters(link, target string) bool {
 	})
 }
 
-// ownerFile returns the path of the file that records which symlink was originally created for the directory target.
-func ownerFile(target string) string { return target + ".owner" }
+// symlinkIdentityFile returns the path of the file that records which symlink was originally created for the directory target.
+func symlinkIdentityFile(target string) string { return target + ".owner" }
 
-// linkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
+// symlinkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
 // a parent directory.
-func linkIdentity(link string) string {
+func symlinkIdentity(link string) string {
 	var s unix.Stat_t
 	if unix.Lstat(link, &s) != nil {
 		return ""
@@ -75,21 +75,21 @@ func linkIdentity(link string) string {
 // PrepareDataRoot makes dir usable as the parent of Postgres data directories, and returns its real location. If dir is
 // a symlink copied from another stack's folder, that stack's data is copied. It calls progress before slow steps.
 func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (string, error) {
-	acct, err := serverAccount()
+	acct, err := serverOSUser()
 	if err != nil {
 		return "", err
 	}
-	home := DataRoot(dir)
+	home := ResolveDataRoot(dir)
 	target, err := os.Readlink(dir)
 	linked := err == nil
 	if linked && home != target {
-		return copyLinkedClusters(ctx, dir, home, progress)
+		return copySymlinkedClusters(ctx, dir, home, progress)
 	}
 	if err := acct.checkOwnership(home); err != nil {
 		return "", err
 	}
 	if linked {
-		return home, recordOwner(dir, home)
+		return home, recordOriginalSymlink(dir, home)
 	}
 	if acct.makeOwnedDir(home) == nil && acct.canStoreIn(ctx, home) {
 		return home, nil
@@ -97,18 +97,18 @@ func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (st
 	return relocateToSystemDir(acct, home)
 }
 
-// recordOwner stores the symlink's inode and device next to its target. They later distinguish a moved stack folder,
+// recordOriginalSymlink stores the symlink's inode and device next to its target. They later distinguish a moved stack folder,
 // which keeps its data, from a copied one.
-func recordOwner(link, target string) error {
+func recordOriginalSymlink(link, target string) error {
 	if _, err := os.Stat(target); err != nil {
 		return fmt.Errorf("the data of this world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
-	return os.WriteFile(ownerFile(target), []byte(linkIdentity(link)), 0o644)
+	return os.WriteFile(symlinkIdentityFile(target), []byte(symlinkIdentity(link)), 0o644)
 }
 
 // relocateToSystemDir replaces dir with a symlink to a new directory in systemDataDir. It is used when the Postgres
 // user cannot own files in dir.
-func relocateToSystemDir(acct account, dir string) (string, error) {
+func relocateToSystemDir(acct osUser, dir string) (string, error) {
 	if err := os.Remove(dir); err != nil {
 		return "", fmt.Errorf("the user of PostgreSQL can keep no data in %s: %w", dir, err)
 	}
@@ -122,13 +122,13 @@ func relocateToSystemDir(acct account, dir string) (string, error) {
 	if err := errors.Join(acct.makeOwnedDir(target), os.Symlink(target, dir)); err != nil {
 		return "", errors.Join(err, os.Remove(target))
 	}
-	return target, recordOwner(dir, target)
+	return target, recordOriginalSymlink(dir, target)
 }
 
 // RemoveDataRoot deletes the directories and symlinks that PrepareDataRoot created for dir, with all their data.
 func RemoveDataRoot(dir string) error {
-	home := DataRoot(dir)
-	for _, path := range []string{home, ownerFile(home), dir, dir + ".own"} {
+	home := ResolveDataRoot(dir)
+	for _, path := range []string{home, symlinkIdentityFile(home), dir, dir + ".own"} {
 		if err := os.RemoveAll(path); err != nil {
 			return fmt.Errorf("remove %s: %w", path, err)
 		}

@@ -157,7 +157,7 @@ func wantKept(t *testing.T, folder, home string) {
 
 func start(t *testing.T, dir string) *postgres.Cluster {
 	t.Helper()
-	bin, err := postgres.Ensure(t.Context(), func(note string) { t.Log(note) })
+	bin, err := postgres.EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,8 +14,8 @@ import (
 // enter a directory even without access to the parent directories.
 const inheritedDirPath = "/proc/self/fd/3"
 
-// shellSafePath matches paths that need no quoting in a shell, a connection string or a list of directories.
-var shellSafePath = regexp.MustCompile(`^[\w./-]+$`)
+// shellSafePathPattern matches paths that need no quoting in a shell, a connection string or a list of directories.
+var shellSafePathPattern = regexp.MustCompile(`^[\w./-]+$`)
 
 // dirAccess describes how a program running as the Postgres user reaches dir: by its path, or through an inherited
 // descriptor.
@@ -27,22 +27,22 @@ type dirAccess struct {
 // findDirAccess determines whether this OS user can enter dir by path or through an inherited descriptor. It returns
 // false if neither works. It tries both in a shell, because permission bits do not reveal inaccessible parents or file
 // systems that remap owners.
-func (a account) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
+func (a osUser) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
 	ways := []dirAccess{{dir: dir}, {dir: dir, viaDescriptor: true}}
-	if !shellSafePath.MatchString(dir) {
+	if !shellSafePathPattern.MatchString(dir) {
 		slices.Reverse(ways)
 	}
 	for _, d := range ways {
-		if a.commandWithAccess(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.path(dir)).Run() == nil {
+		if a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.pathForChild(dir)).Run() == nil {
 			return d, true
 		}
 	}
 	return dirAccess{}, false
 }
 
-// commandWithAccess returns a command that runs as this OS user. If the dirAccess requires it, the child inherits an
+// commandWithDirAccess returns a command that runs as this OS user. If the dirAccess requires it, the child inherits an
 // open descriptor of the directory. The descriptor is closed when the command is garbage-collected.
-func (a account) commandWithAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
+func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
 	if d.viaDescriptor {
 		f, err := os.Open(d.dir)
@@ -52,9 +52,9 @@ func (a account) commandWithAccess(ctx context.Context, d dirAccess, path string
 	return cmd
 }
 
-// path returns the path by which a child process can open the given file. If the child reaches the directory through an
+// pathForChild returns the path by which a child process can open the given file. If the child reaches the directory through an
 // inherited descriptor, paths inside it are rewritten to start with inheritedDirPath.
-func (d dirAccess) path(path string) string {
+func (d dirAccess) pathForChild(path string) string {
 	if below, err := filepath.Rel(d.dir, path); d.viaDescriptor && err == nil && filepath.IsLocal(below) {
 		return filepath.Join(inheritedDirPath, below)
 	}

@@ -41,7 +41,7 @@ func TestKillKeepsData(t *testing.T) {
 // TestNothingIsLeft looks for what a cluster leaves in the system's memory when it is
 // killed and removed, and when a temporary one is closed.
 func TestNothingIsLeft(t *testing.T) {
-	c, err := postgres.Temporary(t.Context(), "")
+	c, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestDurableSettings(t *testing.T) {
 
 func temporary(t *testing.T) *postgres.Cluster {
 	t.Helper()
-	c, err := postgres.Temporary(t.Context(), "")
+	c, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,10 +30,10 @@ const StopSignal = syscall.SIGINT
 func (c *Cluster) Start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	if err := c.Prepare(ctx); err != nil {
+	if err := c.PrepareStart(ctx); err != nil {
 		return err
 	}
-	if err := process.Start(c.Command(), c.pidFile(), c.logFile()); err != nil {
+	if err := process.Start(c.ServerCommand(), c.pidFile(), c.logFile()); err != nil {
 		return err
 	}
 	var reason error

@@ -20,10 +20,10 @@ dynamic_shared_memory_type = mmap
 
 `
 
-// tuning holds the Postgres settings shared by all Pangea databases, including those in containers.
+// tuningConf holds the Postgres settings shared by all Pangea databases, including those in containers.
 //
 //go:embed tuning.conf
-var tuning string
+var tuningConf string
 
 // hbaConf is the content of pg_hba.conf: no passwords, and no access from other machines.
 const hbaConf = `# Written by Pangea at every start: changes are lost.
@@ -35,8 +35,8 @@ host  all all 127.0.0.1/32 trust
 // lz4.
 func (c *Cluster) settingsText(ctx context.Context) string {
 	compression := "lz4"
-	if c.program(ctx, "postgres", "-D", c.access.path(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
+	if c.programCommand(ctx, "postgres", "-D", c.parentDirAccess.pathForChild(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
 		compression = "pglz"
 	}
-	return fmt.Sprintf(settingsTemplate, c.host, c.port, c.access.path(c.socketDir()), c.maxConnections, compression) + tuning
+	return fmt.Sprintf(settingsTemplate, c.host, c.port, c.parentDirAccess.pathForChild(c.socketDir()), c.maxConnections, compression) + tuningConf
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Temporary starts a new Postgres cluster in a subdirectory of parent, or of the system's temporary directory if parent
+// StartTemporary starts a new Postgres cluster in a subdirectory of parent, or of the system's temporary directory if parent
 // is empty. The Postgres user needs access to parent. The call takes about two seconds, unless it must install Postgres
 // first. Close deletes the cluster.
-func Temporary(ctx context.Context, parent string) (*Cluster, error) {
-	bin, err := Ensure(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
+func StartTemporary(ctx context.Context, parent string) (*Cluster, error) {
+	bin, err := EnsureInstalled(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {
 		return nil, err
 	}
@@ -39,13 +39,13 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	if err != nil {
 		return nil, err
 	}
-	address, err := FreeAddress()
+	address, err := UnusedLoopbackAddress()
 	if err != nil {
 		return nil, err
 	}
 	c := New(filepath.Join(home, "data"), address, bin)
 	c.maxConnections = 200
-	if c.remove, err = startCleanupProcess(dir, home, c.socketDir()); err != nil {
+	if c.removeTemporary, err = startCleanupProcess(dir, home, c.socketDir()); err != nil {
 		return nil, err
 	}
 	if err := c.Start(ctx); err != nil {
@@ -58,7 +58,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 func (c *Cluster) Close() error {
 	// SIGQUIT stops the server without a checkpoint. SIGKILL would leak shared memory segments.
 	stopped := process.Stop(context.Background(), c.pidFile(), syscall.SIGQUIT)
-	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.remove())
+	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.removeTemporary())
 }
 
 // cleanupScript deletes a temporary cluster when its standard input is closed, which also happens if the parent process

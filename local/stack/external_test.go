@@ -54,7 +54,7 @@ func TestUpUsesAnExternalDatabase(t *testing.T) {
 // withPassword starts a Postgres that asks a user for a password.
 func withPassword(t *testing.T, user, password string) (address string, admin *sql.DB) {
 	t.Helper()
-	cluster, err := postgres.Temporary(t.Context(), "")
+	cluster, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}

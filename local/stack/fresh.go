@@ -77,7 +77,7 @@ func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 		if !r.HasExternalDatabase() {
 			continue
 		}
-		address, err := postgres.FreeAddress()
+		address, err := postgres.UnusedLoopbackAddress()
 		if err != nil {
 			return nil, err
 		}

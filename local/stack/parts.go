@@ -72,7 +72,7 @@ func (s *Stack) postgresPart(r topology.Region) part {
 // runs it.
 func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report func(string)) (*exec.Cmd, error) {
 	s.installMu.Lock()
-	bin, err := postgres.Ensure(ctx, report)
+	bin, err := postgres.EnsureInstalled(ctx, report)
 	if err == nil {
 		_, err = postgres.PrepareDataRoot(ctx, s.statePath("postgres"), report)
 	}
@@ -82,10 +82,10 @@ func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report
 	}
 	cluster := s.cluster(r, bin)
 	cluster.SetTemplate(s.Template)
-	if err := cluster.Prepare(ctx); err != nil {
+	if err := cluster.PrepareStart(ctx); err != nil {
 		return nil, err
 	}
-	return cluster.Command(), nil
+	return cluster.ServerCommand(), nil
 }
 
 // cluster returns the region's Postgres cluster, whose data directory may not exist yet. The binaries in bin are needed
@@ -99,7 +99,7 @@ func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Clus
 }
 
 // clustersDir returns the parent directory of all Postgres data directories.
-func (s *Stack) clustersDir() string { return postgres.DataRoot(s.statePath("postgres")) }
+func (s *Stack) clustersDir() string { return postgres.ResolveDataRoot(s.statePath("postgres")) }
 
 func (s *Stack) toxiproxyPart() part {
 	api := s.topo.Links.ToxiproxyAPI

@@ -82,7 +82,7 @@ func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.C
 		return nil, fmt.Errorf("there is no %s: `pangea up` makes it", filepath.Join(".pangea", "bin", name))
 	}
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Env = s.root, s.withRuntimeDefaults(postgres.Environment())
+	cmd.Dir, cmd.Env = s.root, s.withRuntimeDefaults(postgres.EnvWithoutPGVars())
 	return cmd, nil
 }
 

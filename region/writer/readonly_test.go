@@ -14,7 +14,7 @@ import (
 // writes as soon as there is room.
 func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 	t.Parallel()
-	cluster, err := postgres.Temporary(t.Context(), "")
+	cluster, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,7 +56,7 @@ func (p standbyPair) failOver(t testing.TB) {
 
 func temporary(t testing.TB) *postgres.Cluster {
 	t.Helper()
-	c, err := postgres.Temporary(t.Context(), "")
+	c, err := postgres.StartTemporary(t.Context(), "")
 	fatal(t, err)
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {

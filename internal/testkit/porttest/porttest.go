@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The port range lies below the ephemeral ports and below the range of postgres.FreeAddress.
+// The port range lies below the ephemeral ports and below the range of postgres.UnusedLoopbackAddress.
 const firstPort, ports = 10_000, 6_000
 
 // Address returns a free TCP address that is reserved until the test ends. The reservation is a UDP socket on the same

@@ -28,7 +28,7 @@ func (w *World) createDatabases(t testing.TB) {
 // directory if parent is "".
 func startTempPostgres(t testing.TB, parent string) *postgres.Cluster {
 	t.Helper()
-	c, err := postgres.Temporary(t.Context(), parent)
+	c, err := postgres.StartTemporary(t.Context(), parent)
 	must(t, err)
 	t.Cleanup(func() {
 		if err := c.Close(); err != nil {

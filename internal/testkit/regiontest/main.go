@@ -17,7 +17,7 @@ import (
 // creates its own databases.
 var Postgres = sync.OnceValues(func() (*postgres.Cluster, error) {
 	started = true
-	return postgres.Temporary(context.Background(), "")
+	return postgres.StartTemporary(context.Background(), "")
 })
 
 var started bool // whether any test has called Postgres

@@ -11,7 +11,7 @@ import (
 )
 
 func main() {
-	bin, err := postgres.Ensure(context.Background(), func(note string) { fmt.Fprintln(os.Stderr, note) })
+	bin, err := postgres.EnsureInstalled(context.Background(), func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "ensure:", err)
 		os.Exit(1)
