@@ -22,7 +22,7 @@ func Pause(ctx context.Context, pidFile string) (bool, error) {
 	if err := PausePids(ctx, pid); err != nil { // suspend the parent first, so that it cannot fork more children
 		return false, err
 	}
-	return true, PausePids(ctx, children(ctx, pid)...)
+	return true, PausePids(ctx, childPids(ctx, pid)...)
 }
 
 // WhilePaused suspends the processes of pidFiles and their children, calls do, and resumes them. Processes that were
@@ -31,7 +31,7 @@ func WhilePaused(ctx context.Context, pidFiles []string, do func() error) (err e
 	var stopped []int
 	defer func() { slices.Reverse(stopped); err = errors.Join(err, sendSignal(syscall.SIGCONT, stopped...)) }() // resume children before parents
 	stop := func(pids ...int) error {
-		pids = slices.DeleteFunc(pids, func(pid int) bool { return stateOf(ctx, pid) == psutil.Stop })
+		pids = slices.DeleteFunc(pids, func(pid int) bool { return schedulerState(ctx, pid) == psutil.Stop })
 		stopped = append(stopped, pids...)
 		return PausePids(ctx, pids...)
 	}
@@ -41,7 +41,7 @@ func WhilePaused(ctx context.Context, pidFiles []string, do func() error) (err e
 			err = stop(pid)
 		}
 		if err == nil && alive {
-			err = stop(children(ctx, pid)...)
+			err = stop(childPids(ctx, pid)...)
 		}
 		if err != nil {
 			return err
@@ -57,7 +57,7 @@ func PausePids(ctx context.Context, pids ...int) error {
 		return err
 	}
 	err := poll.Until(ctx, pollInterval, func() (bool, error) {
-		return !slices.ContainsFunc(pids, func(pid int) bool { state := stateOf(ctx, pid); return state != psutil.Stop && state != "" }), nil
+		return !slices.ContainsFunc(pids, func(pid int) bool { state := schedulerState(ctx, pid); return state != psutil.Stop && state != "" }), nil
 	})
 	if err != nil {
 		return fmt.Errorf("wait for pids %v to be suspended: %w", pids, err)
@@ -65,8 +65,8 @@ func PausePids(ctx context.Context, pids ...int) error {
 	return nil
 }
 
-// stateOf returns the scheduler state of pid, or "" if the process has exited.
-func stateOf(ctx context.Context, pid int) string {
+// schedulerState returns the scheduler state of pid, or "" if the process has exited.
+func schedulerState(ctx context.Context, pid int) string {
 	states, err := (&psutil.Process{Pid: int32(pid)}).StatusWithContext(ctx)
 	if err != nil || slices.Contains(states, psutil.Zombie) {
 		return ""
@@ -74,7 +74,7 @@ func stateOf(ctx context.Context, pid int) string {
 	return states[0]
 }
 
-func children(ctx context.Context, pid int) (pids []int) {
+func childPids(ctx context.Context, pid int) (pids []int) {
 	procs, _ := (&psutil.Process{Pid: int32(pid)}).ChildrenWithContext(ctx) // a process that has exited has no children
 	for _, p := range procs {
 		pids = append(pids, int(p.Pid))
@@ -88,18 +88,18 @@ func Resume(ctx context.Context, pidFile string) error {
 	if err != nil || !alive {
 		return err
 	}
-	return sendSignal(syscall.SIGCONT, append(children(ctx, pid), pid)...)
+	return sendSignal(syscall.SIGCONT, append(childPids(ctx, pid), pid)...)
 }
 
 // Paused reports whether the process is stopped by a signal.
 func Paused(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
-	return alive && stateOf(ctx, pid) == psutil.Stop, err
+	return alive && schedulerState(ctx, pid) == psutil.Stop, err
 }
 
 // HasPausedChild reports whether the process is running while one of its children is suspended by a signal.
 func HasPausedChild(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
-	return alive && stateOf(ctx, pid) != psutil.Stop &&
-		slices.ContainsFunc(children(ctx, pid), func(child int) bool { return stateOf(ctx, child) == psutil.Stop }), err
+	return alive && schedulerState(ctx, pid) != psutil.Stop &&
+		slices.ContainsFunc(childPids(ctx, pid), func(child int) bool { return schedulerState(ctx, child) == psutil.Stop }), err
 }

@@ -13,12 +13,12 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-// orphanTimeout bounds how long Start waits for the children of a killed process, such as Postgres backends, to exit.
-const orphanTimeout = 10 * time.Second
+// orphanExitTimeout bounds how long Start waits for the children of a killed process, such as Postgres backends, to exit.
+const orphanExitTimeout = 10 * time.Second
 
 // Find returns the pid in pidFile, and whether that process is alive. A missing file is not an error.
 func Find(pidFile string) (pid int, alive bool, err error) {
-	held, err := locked(pidFile)
+	held, err := isPidFileLocked(pidFile)
 	if err != nil || !held {
 		return 0, false, err
 	}
@@ -33,8 +33,8 @@ func Find(pidFile string) (pid int, alive bool, err error) {
 	return pid, !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH), nil
 }
 
-// locked reports whether pidFile is locked, which means that its process or one of the children is still running.
-func locked(pidFile string) (bool, error) {
+// isPidFileLocked reports whether pidFile is locked, which means that its process or one of the children is still running.
+func isPidFileLocked(pidFile string) (bool, error) {
 	f, err := os.Open(pidFile)
 	if errors.Is(err, os.ErrNotExist) {
 		return false, nil
@@ -54,7 +54,7 @@ func lockPidFile(pidFile string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open pid file: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), orphanTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), orphanExitTimeout)
 	defer cancel()
 	err = poll.Until(ctx, pollInterval, func() (bool, error) {
 		free, err := TryLock(f, syscall.LOCK_EX)

@@ -36,7 +36,7 @@ func Kill(ctx context.Context, pidFile string) (bool, error) {
 		err = PausePids(ctx, pid)
 	}
 	if err == nil && alive {
-		err = sendSignal(syscall.SIGKILL, append(children(ctx, pid), pid)...)
+		err = sendSignal(syscall.SIGKILL, append(childPids(ctx, pid), pid)...)
 	}
 	if err != nil {
 		return false, err
@@ -66,7 +66,7 @@ func sendSignal(signal syscall.Signal, pids ...int) error {
 
 func waitForExit(ctx context.Context, pidFile string, pid int) error {
 	err := poll.Until(ctx, pollInterval, func() (bool, error) {
-		held, err := locked(pidFile)
+		held, err := isPidFileLocked(pidFile)
 		return !held, err
 	})
 	if err != nil {
