@@ -93,9 +93,9 @@ func command(out io.Writer) *cli.Command {
 	return c
 }
 
-func programs(t *testing.T) prometheus.Programs {
+func programs(t *testing.T) prometheus.ExecutablePaths {
 	t.Helper()
-	p, err := prometheus.Ensure(t.Context(), func(note string) { t.Log(note) })
+	p, err := prometheus.EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -67,7 +67,7 @@ func newPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) (*promet
 	if err := process.CheckAddressFree(ctx, address); err != nil {
 		return nil, fmt.Errorf("prometheus cannot start: %w: end that process, or choose another -listen", err)
 	}
-	programs, err := prometheus.Ensure(ctx, func(note string) { fmt.Fprintln(c.Root().Writer, note) })
+	programs, err := prometheus.EnsureInstalled(ctx, func(note string) { fmt.Fprintln(c.Root().Writer, note) })
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func newPrometheus(ctx context.Context, c *cli.Command, s *stack.Stack) (*promet
 	if err != nil {
 		return nil, err
 	}
-	return prometheus.New(prometheus.Config{File: file, Dir: dir, Address: address}, programs)
+	return prometheus.New(prometheus.Config{ConfigFile: file, DataDir: dir, Address: address}, programs)
 }
 
 // prometheusStartTimeout bounds the startup of Prometheus, which includes loading its stored data.

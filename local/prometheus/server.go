@@ -15,22 +15,22 @@ import (
 )
 
 type Config struct {
-	File    string // path of the Prometheus configuration file
-	Dir     string // directory for data and the log; created if missing
-	Address string // listen address, as host:port
+	ConfigFile string // path of the Prometheus configuration file
+	DataDir    string // directory for data and the log; created if missing
+	Address    string // listen address, as host:port
 }
 
 type Server struct {
-	cfg     Config
-	program string
+	cfg            Config
+	executablePath string
 }
 
 // New validates the configuration; it starts nothing.
-func New(cfg Config, p Programs) (*Server, error) {
-	if cfg.File == "" || cfg.Dir == "" || cfg.Address == "" || p.Prometheus == "" {
+func New(cfg Config, p ExecutablePaths) (*Server, error) {
+	if cfg.ConfigFile == "" || cfg.DataDir == "" || cfg.Address == "" || p.Prometheus == "" {
 		return nil, errors.New("prometheus: File, Dir, Address and a program must be set")
 	}
-	return &Server{cfg: cfg, program: p.Prometheus}, nil
+	return &Server{cfg: cfg, executablePath: p.Prometheus}, nil
 }
 
 const (
@@ -40,17 +40,17 @@ const (
 
 // Run runs Prometheus until ctx is canceled, and returns an error if it exits earlier.
 func (s *Server) Run(ctx context.Context) error {
-	if err := os.MkdirAll(s.cfg.Dir, 0o755); err != nil {
+	if err := os.MkdirAll(s.cfg.DataDir, 0o755); err != nil {
 		return fmt.Errorf("make the directory of Prometheus: %w", err)
 	}
-	file := filepath.Join(s.cfg.Dir, "prometheus.log")
+	file := filepath.Join(s.cfg.DataDir, "prometheus.log")
 	log, err := os.Create(file)
 	if err != nil {
 		return fmt.Errorf("open the log of Prometheus: %w", err)
 	}
 	defer log.Close()
-	cmd := exec.CommandContext(ctx, s.program, "--config.file="+s.cfg.File, "--web.listen-address="+s.cfg.Address,
-		"--storage.tsdb.path="+filepath.Join(s.cfg.Dir, "data"), "--storage.tsdb.retention.time="+retention)
+	cmd := exec.CommandContext(ctx, s.executablePath, "--config.file="+s.cfg.ConfigFile, "--web.listen-address="+s.cfg.Address,
+		"--storage.tsdb.path="+filepath.Join(s.cfg.DataDir, "data"), "--storage.tsdb.retention.time="+retention)
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach Prometheus only through ctx
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }

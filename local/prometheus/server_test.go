@@ -18,7 +18,7 @@ func TestFetched_FillsTheCache(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", dir)
 	fetches := 0
-	fetch := func() Programs {
+	fetch := func() ExecutablePaths {
 		t.Helper()
 		p, err := ensureCached(t.Context(), func(note string) { fetches++; t.Log(note) })
 		if err != nil {
@@ -40,9 +40,9 @@ func TestFetched_FillsTheCache(t *testing.T) {
 	}
 }
 
-func ensure(t *testing.T) Programs {
+func ensure(t *testing.T) ExecutablePaths {
 	t.Helper()
-	p, err := Ensure(t.Context(), func(note string) { t.Log(note) })
+	p, err := EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,14 +56,14 @@ func TestServer_SaysWhyItEnded(t *testing.T) {
 	if err := os.WriteFile(file, []byte("no_such_field: 1\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	s, err := New(Config{File: file, Dir: dir, Address: porttest.Address(t)}, ensure(t))
+	s, err := New(Config{ConfigFile: file, DataDir: dir, Address: porttest.Address(t)}, ensure(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "no_such_field") {
 		t.Errorf("got %v, want the field named", err)
 	}
-	if _, err := New(Config{}, Programs{}); err == nil {
+	if _, err := New(Config{}, ExecutablePaths{}); err == nil {
 		t.Error("an empty configuration was taken")
 	}
 }
