@@ -69,7 +69,7 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 		l.Logf("left out: a part that needs another topology.yaml")
 		return nil
 	}
-	parts, err := running.Detect(ctx, l.stack, l.String("root"))
+	parts, err := running.DetectStack(ctx, l.stack, l.String("root"))
 	if err != nil {
 		return err
 	}

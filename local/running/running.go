@@ -18,9 +18,9 @@ type Processes interface {
 	Pids() (map[string]int, error)
 }
 
-// Detect returns the container stack if containers exist and no local process is alive. Otherwise it returns the stack
+// DetectStack returns the container stack if containers exist and no local process is alive. Otherwise it returns the stack
 // of local processes, even if that is stopped.
-func Detect(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
+func DetectStack(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
 	if AnyAlive(local) {
 		return local, nil
 	}

@@ -24,7 +24,7 @@ func TestParts_AreTheLocalOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, alive := range []bool{false, true} {
-		parts, err := running.Detect(t.Context(), local, root)
+		parts, err := running.DetectStack(t.Context(), local, root)
 		if err != nil || parts != local {
 			t.Fatalf("got %v, %v, want the local stack", parts, err)
 		}

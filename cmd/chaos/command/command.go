@@ -166,6 +166,6 @@ func openWorld(ctx context.Context, c *cli.Command) (*chaos.World, error) {
 			return nil, err
 		}
 	}
-	parts, err := running.Detect(ctx, local, c.String("root"))
+	parts, err := running.DetectStack(ctx, local, c.String("root"))
 	return &chaos.World{Topology: topo, Network: links.Open(topo), Processes: parts, Progress: c.Root().Writer}, err
 }
