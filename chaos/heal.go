@@ -57,7 +57,7 @@ func (w *World) healAll(ctx context.Context) error {
 // healRegion removes a region's non-network faults: a full disk, stalled commits and clock skew.
 func (w *World) healRegion(ctx context.Context, region string) error {
 	if m, ok := w.Processes.(LocalProcesses); ok { // disk and commit faults exist only for local processes, not for containers
-		return errors.Join(m.FreeDisk(region), m.Unstall(ctx, region), w.resetClockSkew(ctx, region))
+		return errors.Join(m.FreeDisk(region), m.ResumeCommits(ctx, region), w.resetClockSkew(ctx, region))
 	}
 	return w.resetClockSkew(ctx, region)
 }

@@ -49,7 +49,7 @@ func (w *World) withRestartAsHeal(part string, f Fault) Fault {
 // parseProcessName returns the process name given in the command arguments. A region name such as "eu" is expanded to
 // "region-eu".
 func (w *World) parseProcessName(words []string) (string, error) {
-	parts := w.Processes.PartNames()
+	parts := w.Processes.ProcessNames()
 	if len(words) == 1 && slices.Contains(w.Topology.RegionNames(), words[0]) {
 		return regionProcessName(words[0]), nil
 	}

@@ -5,25 +5,25 @@ import "context"
 // LocalProcesses is an optional extension of Processes, with operations that need direct access to processes and files.
 // A stack in containers does not implement it.
 type LocalProcesses interface {
-	// Launch starts or resumes a process without waiting for it to become ready.
-	Launch(ctx context.Context, part string) error
-	// Stall blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
-	Stall(ctx context.Context, region string, mode StallMode) error
-	Unstall(ctx context.Context, region string) error
-	Stalled(region string) bool
-	// Save makes a point-in-time copy of a region's database and stream.
-	Save(ctx context.Context, region string) error
-	// Restore replaces a region's database with the copy made by SaveDisks, while the region keeps running. If machine
+	// StartWithoutWaiting starts or resumes a process without waiting for it to become ready.
+	StartWithoutWaiting(ctx context.Context, part string) error
+	// StallCommits blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
+	StallCommits(ctx context.Context, region string, mode StallMode) error
+	ResumeCommits(ctx context.Context, region string) error
+	CommitsStalled(region string) bool
+	// SaveDisks makes a point-in-time copy of a region's database and stream.
+	SaveDisks(ctx context.Context, region string) error
+	// RestoreDisks replaces a region's database with the copy made by SaveDisks, while the region keeps running. If machine
 	// is true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region.
 	// It does not wait for readiness.
-	Restore(ctx context.Context, region string, machine bool) error
+	RestoreDisks(ctx context.Context, region string, machine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
 	DamageStream(ctx context.Context, region string, how StreamDamage) error
 	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
 	FillDisk(region string) error
 	FreeDisk(region string) error
-	// SwapBuild restarts a region with the executable program, or with the stack's own build if program is empty.
-	SwapBuild(ctx context.Context, region, program string) error
+	// SwapRegionExecutable restarts a region with the executable program, or with the stack's own build if program is empty.
+	SwapRegionExecutable(ctx context.Context, region, program string) error
 }
 
 func (w *World) localProcesses() (LocalProcesses, error) {

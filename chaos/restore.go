@@ -6,7 +6,7 @@ import "context"
 func (w *World) SaveDisks(words []string) (Action, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Action{
-		Do:                func(ctx context.Context) error { return m.Save(ctx, region) },
+		Do:                func(ctx context.Context) error { return m.SaveDisks(ctx, region) },
 		EffectDescription: "the disks of " + region + " are saved as they are",
 	}, err
 }
@@ -21,7 +21,7 @@ func (w *World) RestoreDisks(words []string, machine bool) (Fault, error) {
 	}
 	return w.withRestartAsHeal(regionProcessName(region), Fault{
 		Name:              "restore " + region,
-		Inject:            func(ctx context.Context) error { return m.Restore(ctx, region, machine) },
+		Inject:            func(ctx context.Context) error { return m.RestoreDisks(ctx, region, machine) },
 		EffectDescription: broken,
 	}), err
 }

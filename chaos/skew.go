@@ -26,7 +26,7 @@ func (w *World) SkewClock(words []string) (Fault, error) {
 	return Fault{
 		Name: fmt.Sprintf("skew %s %v", region, by),
 		Inject: func(ctx context.Context) error {
-			if err := w.Processes.Skew(region, by); err != nil {
+			if err := w.Processes.SkewClock(region, by); err != nil {
 				return err
 			}
 			return w.awaitSkew(ctx, region, by)
@@ -38,7 +38,7 @@ func (w *World) SkewClock(words []string) (Fault, error) {
 }
 
 func (w *World) resetClockSkew(ctx context.Context, region string) error {
-	if err := w.Processes.Unskew(region); err != nil {
+	if err := w.Processes.ResetClockSkew(region); err != nil {
 		return err
 	}
 	return w.awaitSkew(ctx, region, w.Topology.Clock.Skew[region])

@@ -28,8 +28,8 @@ func (w *World) StallCommits(words []string, mode string) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:              "stall " + region,
-		Inject:            func(ctx context.Context) error { return m.Stall(ctx, region, how) },
-		Heal:              func(ctx context.Context) error { return m.Unstall(ctx, region) },
+		Inject:            func(ctx context.Context) error { return m.StallCommits(ctx, region, how) },
+		Heal:              func(ctx context.Context) error { return m.ResumeCommits(ctx, region) },
 		EffectDescription: fmt.Sprintf(effect, region),
 		HealCommand:       "heal " + region,
 	}, err

@@ -25,7 +25,7 @@ func (w *World) StartWithoutWaiting(words []string) (Action, error) {
 	}
 	part, err := w.parseProcessName(words)
 	return Action{
-		Do:                func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.Launch) },
+		Do:                func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.StartWithoutWaiting) },
 		EffectDescription: part + " runs, and may not serve yet",
 	}, err
 }

@@ -53,7 +53,7 @@ func (w *World) Status(ctx context.Context) Status {
 	for i, r := range w.Topology.Regions {
 		asking.Go(func() { s.Regions[i] = w.inspectRegion(ctx, r) })
 	}
-	if slices.Contains(w.Processes.PartNames(), region.Witness) {
+	if slices.Contains(w.Processes.ProcessNames(), region.Witness) {
 		s.Witness = w.processState(region.Witness)
 	}
 	states, err := w.Network.Status(ctx)
@@ -77,7 +77,7 @@ func (w *World) inspectRegion(ctx context.Context, r topology.Region) RegionStat
 	if r.HasExternalDatabase() {
 		s.Postgres = ExternallyManaged
 	}
-	if m, err := w.localProcesses(); err == nil && s.Postgres == Up && m.Stalled(r.Name) {
+	if m, err := w.localProcesses(); err == nil && s.Postgres == Up && m.CommitsStalled(r.Name) {
 		s.Postgres = CommitsStalled
 	}
 	s.HasNoDatabase = s.StatusError != "" && !w.Processes.HasData(r.Name)

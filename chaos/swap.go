@@ -2,7 +2,7 @@ package chaos
 
 import "context"
 
-// SwapBuild returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
+// SwapRegionExecutable returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
 // words names no executable, the region returns to the stack's own build.
 func (w *World) SwapBuild(words []string) (Fault, error) {
 	program, says := "", " starts again with its own build"
@@ -13,9 +13,9 @@ func (w *World) SwapBuild(words []string) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	return Fault{
 		Name:   "swap " + region,
-		Inject: func(ctx context.Context) error { return m.SwapBuild(ctx, region, program) },
+		Inject: func(ctx context.Context) error { return m.SwapRegionExecutable(ctx, region, program) },
 		Heal: func(ctx context.Context) error {
-			if err := m.SwapBuild(ctx, region, ""); err != nil {
+			if err := m.SwapRegionExecutable(ctx, region, ""); err != nil {
 				return err
 			}
 			return w.startAndWait(ctx, regionProcessName(region))

@@ -21,7 +21,7 @@ type World struct {
 // Processes controls the processes of a stack. Each process is a "part" with a name such as region-us, postgres-us,
 // router-us or toxiproxy.
 type Processes interface {
-	PartNames() []string
+	ProcessNames() []string
 	// Kill sends SIGKILL to the named process. Killing a dead process is not an error.
 	Kill(part string) error
 	// Pause suspends the named process. Pausing a dead process is an error.
@@ -30,9 +30,9 @@ type Processes interface {
 	Alive(part string) bool
 	// Paused reports whether the named process is suspended.
 	Paused(part string) bool
-	// Skew overrides the configured offset of a region's clock, across restarts, until ResetClockSkew is called.
-	Skew(region string, by time.Duration) error
-	Unskew(region string) error
+	// SkewClock overrides the configured offset of a region's clock, across restarts, until ResetClockSkew is called.
+	SkewClock(region string, by time.Duration) error
+	ResetClockSkew(region string) error
 	// Destroy kills a region's process and its Postgres, and deletes their data. It is idempotent.
 	Destroy(ctx context.Context, region string) error
 	// HasData reports whether a region has a database, running or not.

@@ -113,7 +113,7 @@ func (p *parts) Start(ctx context.Context, part string) error {
 	}
 }
 
-func (p *parts) PartNames() []string {
+func (p *parts) ProcessNames() []string {
 	return []string{"postgres-us", "postgres-eu", "postgres-ap", "toxiproxy", "region-us", "region-eu", "region-ap", "router-us", "router-eu", "router-ap"}
 }
 
@@ -146,14 +146,14 @@ func (p *parts) Alive(part string) bool {
 
 func (p *parts) Paused(part string) bool { return p.paused[part] }
 
-func (p *parts) Skew(region string, by time.Duration) error {
+func (p *parts) SkewClock(region string, by time.Duration) error {
 	p.clocks.Lock()
 	defer p.clocks.Unlock()
 	p.skew[region] = by
 	return nil
 }
 
-func (p *parts) Unskew(region string) error { return p.Skew(region, 0) }
+func (p *parts) ResetClockSkew(region string) error { return p.SkewClock(region, 0) }
 
 func (p *parts) skewOf(region string) time.Duration {
 	p.clocks.Lock()

@@ -20,8 +20,8 @@ const startTimeout = 15 * time.Minute
 // composeProjectName is the prefix of all containers, networks and volumes, as in compose.yaml.
 const composeProjectName = "pangea"
 
-// PartNames returns the services that faults can target, in starting order. The names match those of the local stack.
-func (s *Stack) PartNames() []string {
+// ProcessNames returns the services that faults can target, in starting order. The names match those of the local stack.
+func (s *Stack) ProcessNames() []string {
 	names := []string{"toxiproxy"}
 	for _, kind := range []string{"postgres-", "region-", "router-"} {
 		for _, region := range s.topo.RegionNames() {

@@ -37,7 +37,7 @@ func (s *Stack) parsePids(lines string, contains func(id string, pid int) bool) 
 		if _, err := fmt.Sscan(line, &service, &pid, &id); err != nil {
 			return nil, fmt.Errorf("the engine says %q of a container: %w", line, err)
 		}
-		if slices.Contains(s.PartNames(), service) && contains(id, pid) {
+		if slices.Contains(s.ProcessNames(), service) && contains(id, pid) {
 			pids[service] = pid
 		}
 	}

@@ -136,7 +136,7 @@ func TestFiles_EveryPartIsAContainer(t *testing.T) {
 	if project.Name != "pangea" { // by which chaos destroy finds a region's volumes
 		t.Errorf("the project's name is %s", project.Name)
 	}
-	for _, part := range stack.PartNames() {
+	for _, part := range stack.ProcessNames() {
 		if _, err := project.GetService(part); err != nil {
 			t.Error(err)
 		}

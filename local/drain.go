@@ -33,7 +33,7 @@ func drainCommand() *cli.Command {
 			"Routers that do not respond are left out, and named in a warning.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},
 		Action:        WithStack(runDrain),
-		ShellComplete: stack.CompleteNames,
+		ShellComplete: stack.PrintShellCompletions,
 	}
 }
 

@@ -35,15 +35,15 @@ func logsCommand() *cli.Command {
 			}
 			return WithStack(showLogs)(ctx, c)
 		},
-		ShellComplete: stack.CompleteNames,
+		ShellComplete: stack.PrintShellCompletions,
 	}
 }
 
 func showLogs(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	if s.Deployed() {
+	if s.IsDeployedRemotely() {
 		return localOnlyError("`journalctl -u 'pangea-*'` on each of them shows its logs")
 	}
-	names, err := s.SelectParts(c.Args().Slice())
+	names, err := s.SelectProcesses(c.Args().Slice())
 	if err != nil {
 		return err
 	}

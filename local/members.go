@@ -103,7 +103,7 @@ func forceRemoveLostRegions(ctx context.Context, c *cli.Command) error {
 // openLocalStack opens the stack in the --root directory. It fails if the regions are deployed on other machines.
 func openLocalStack(c *cli.Command) (*stack.Stack, error) {
 	s, err := stack.Open(c.String("root"))
-	if err == nil && s.Deployed() {
+	if err == nil && s.IsDeployedRemotely() {
 		return nil, localOnlyError("change that file by hand, copy it to them, and reload their services, as docs/reference.md says")
 	}
 	return s, err

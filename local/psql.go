@@ -27,7 +27,7 @@ func psqlCommand() *cli.Command {
 			"read-only, unless you give --write. Scripts may write: that is, if input or output is redirected, or if another\n" +
 			"program than an interactive shell runs the command with -c or -f.",
 		SkipFlagParsing: true,
-		ShellComplete:   stack.CompleteNames,
+		ShellComplete:   stack.PrintShellCompletions,
 		Action: func(ctx context.Context, c *cli.Command) error {
 			if slices.Contains([]string{"-h", "-help", "--help"}, c.Args().First()) {
 				return cli.ShowCommandHelp(ctx, c.Root(), c.Name)
@@ -71,7 +71,7 @@ func runPsql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	r, _ := s.Topology().Region(region)
 	switch {
-	case s.Deployed() && s.DatabaseOnRemoteLoopback(region):
+	case s.IsDeployedRemotely() && s.DatabaseOnRemoteLoopback(region):
 		return nil, localOnlyError("open the database of " + region + " on its own machine, such as by `sudo -iu postgres psql pangea`")
 	case r.HasExternalDatabase():
 		return os.Environ(), nil

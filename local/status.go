@@ -38,7 +38,7 @@ func statusCommand() *cli.Command {
 
 // showStatus prints the state of all processes, and returns an error unless each is in one of the accepted states.
 func showStatus(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
-	var parts []stack.PartStatus
+	var parts []stack.ProcessStatus
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
 		parts, err = s.Status(ctx)
@@ -54,13 +54,13 @@ func showStatus(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ..
 		return err
 	case ready+degraded == len(parts):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
-	case strings.HasPrefix(parts[0].Log, "journalctl"):
+	case strings.HasPrefix(parts[0].LogLocation, "journalctl"):
 		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(parts))
 	}
 	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(parts))
 }
 
-func countInStates(parts []stack.PartStatus, states ...stack.State) (n int) {
+func countInStates(parts []stack.ProcessStatus, states ...stack.State) (n int) {
 	for _, p := range parts {
 		if slices.Contains(states, p.State) {
 			n++
@@ -69,7 +69,7 @@ func countInStates(parts []stack.PartStatus, states ...stack.State) (n int) {
 	return n
 }
 
-func printStatusTable(out io.Writer, parts []stack.PartStatus) {
+func printStatusTable(out io.Writer, parts []stack.ProcessStatus) {
 	t := newTable(out, "part", "address", "pid", "state", "why")
 	t.SetColumnConfigs([]table.ColumnConfig{{Name: "why", WidthMax: 60, WidthMaxEnforcer: text.WrapSoft}})
 	for _, p := range parts {
@@ -77,7 +77,7 @@ func printStatusTable(out io.Writer, parts []stack.PartStatus) {
 		if p.Pid != 0 {
 			pid = fmt.Sprint(p.Pid)
 		}
-		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, replaceControlChars(p.Reason)})
+		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, replaceControlChars(p.StateReason)})
 	}
 	t.Render()
 	printRemedies(out, parts)
@@ -85,7 +85,7 @@ func printStatusTable(out io.Writer, parts []stack.PartStatus) {
 
 // printRemedies prints the suggested fix for each reported problem. Identical fixes are printed once, with the names of
 // all affected processes.
-func printRemedies(out io.Writer, parts []stack.PartStatus) {
+func printRemedies(out io.Writer, parts []stack.ProcessStatus) {
 	var remedies []string
 	needs := map[string][]string{}
 	for _, p := range parts {

@@ -21,7 +21,7 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 	if strings.Contains(out.String(), "get 503") {
 		t.Errorf("a normal start reports refusals:\n%s", &out)
 	}
-	if err := s.Skew("eu", time.Hour); err != nil {
+	if err := s.SkewClock("eu", time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	const detail = "the clock of eu is 3600 s ahead"
@@ -39,7 +39,7 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 	if err := run(t.Context(), io.Discard, root, "up", "--json"); err != nil {
 		t.Errorf("up fails although all parts serve: %v", err)
 	}
-	if err := s.Unskew("eu"); err != nil {
+	if err := s.ResetClockSkew("eu"); err != nil {
 		t.Fatal(err)
 	}
 	if err := run(t.Context(), t.Output(), root, "status", "--wait", "30s"); err != nil {

@@ -49,7 +49,7 @@ func stockCommand() *cli.Command {
 				Name: "freeze", Usage: "freeze a region's share of every stock", ArgsUsage: "REGION",
 				Description: "For a region whose files or machine were restored from a copy, and which has not noticed that.\n" +
 					"It then sells only units that other regions transfer to it. Each stock of which it had units needs a release.",
-				Action: WithStack(freezeStock), ShellComplete: stack.CompleteNames,
+				Action: WithStack(freezeStock), ShellComplete: stack.PrintShellCompletions,
 			},
 		},
 	})

@@ -69,7 +69,7 @@ func logFilesToSearch(c *cli.Command) ([]string, error) {
 		return nil, err
 	}
 	var files []string
-	for _, part := range s.PartNames() {
+	for _, part := range s.ProcessNames() {
 		kind, _, _ := strings.Cut(part, "-")
 		if log := (logview.Source{File: s.LogFile(part)}); slices.Contains([]string{"region", "router"}, kind) && log.Exists() {
 			files = append(files, log.File)

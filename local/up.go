@@ -71,7 +71,7 @@ func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if warning := s.EphemeralPortWarning(); warning != "" {
 		fmt.Fprintln(program.ProgressWriter(c), warning)
 	}
-	p := progress.StartServiceBar(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
+	p := progress.StartServiceBar(program.ProgressWriter(c), len(s.ProcessNames()), stack.ProgressStarting, stack.ProgressReady)
 	started, err := s.Up(ctx, p.Report)
 	electionErr := error(nil) // a failed leader election is only a warning, so that `pangea up` also works during a partition
 	if err == nil {
@@ -81,7 +81,7 @@ func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if ctx.Err() != nil {
 		return errors.New("interrupted: what was started runs on, `pangea down` stops it")
 	}
-	if err != nil && s.Deployed() {
+	if err != nil && s.IsDeployedRemotely() {
 		return fmt.Errorf("%w. If the regions are on other machines, systemctl starts them there, and `pangea status` shows them", err)
 	}
 	if err != nil {
@@ -91,7 +91,7 @@ func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		fmt.Fprintln(program.ProgressWriter(c), "Pangea is up already.")
 	} else {
 		fmt.Fprintf(program.ProgressWriter(c), "Pangea is up: %d of %d parts started in %.1fs.\n",
-			len(started), len(s.PartNames()), time.Since(begun).Seconds())
+			len(started), len(s.ProcessNames()), time.Since(begun).Seconds())
 	}
 	if electionErr != nil {
 		fmt.Fprintln(program.ProgressWriter(c), "Warning:", electionErr)
@@ -118,10 +118,10 @@ func runDown(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 // stopStack shows a progress bar while it calls the given shutdown function, which is Stack.Down or Stack.Clean.
 func stopStack(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
-	if s.Deployed() {
+	if s.IsDeployedRemotely() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}
-	p := progress.StartServiceBar(c.Root().Writer, len(s.PartNames()), stack.Stopping, stack.Stopped)
+	p := progress.StartServiceBar(c.Root().Writer, len(s.ProcessNames()), stack.ProgressStopping, stack.ProgressStopped)
 	defer p.End()
 	return end(ctx, p.Report)
 }

@@ -16,7 +16,7 @@ import (
 // A region meets an older database, while it runs or as it starts: it ends its log, and gets back from its
 // peers what it had written since.
 func restoreSaved(t *testing.T, w *chaos.World, s *stack.Stack) {
-	if err := s.Restore(t.Context(), "eu", false); err == nil || !strings.Contains(err.Error(), "`pangea chaos save eu` makes one") {
+	if err := s.RestoreDisks(t.Context(), "eu", false); err == nil || !strings.Contains(err.Error(), "`pangea chaos save eu` makes one") {
 		t.Errorf("restore before a save: %v", err)
 	}
 	saveWhileStalled(t, w, s)
@@ -90,8 +90,8 @@ func saveWhileStalled(t *testing.T, w *chaos.World, s *stack.Stack) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	do(t, stall.Inject, func(ctx context.Context) error { return s.Save(ctx, "eu") })
-	if !s.Stalled("eu") {
+	do(t, stall.Inject, func(ctx context.Context) error { return s.SaveDisks(ctx, "eu") })
+	if !s.CommitsStalled("eu") {
 		t.Error("the save has ended a stall")
 	}
 	do(t, stall.Heal)

@@ -191,7 +191,7 @@ func openJSONOutput(c *cli.Command) (io.WriteCloser, error) {
 
 // measure warms up the world and runs all rounds.
 func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
-	m := meter.New(w.Topology, w.Processes, time.Second, w.Databases.Database)
+	m := meter.New(w.Topology, w.Processes, time.Second, w.Databases.OpenDatabase)
 	m.Watch("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
 	ctx, stop := context.WithCancel(ctx)

@@ -36,7 +36,7 @@ func on(t *testing.T, w *regiontest.World, rounds int, l load.Load) (*finding, e
 
 type databases struct{ *regiontest.World }
 
-func (d databases) Database(region string) (*sql.DB, error) {
+func (d databases) OpenDatabase(region string) (*sql.DB, error) {
 	return sql.Open("postgres", d.World.DSN(region))
 }
 func (d databases) DSN(region string) (string, error) { return d.World.DSN(region), nil }

@@ -20,7 +20,7 @@ type logPosition struct{ entries, events uint64 }
 func openLogMonitor(w *experiment.World, origin string) (*logMonitor, error) {
 	l := &logMonitor{origin: origin, databases: map[string]*sql.DB{}}
 	for _, region := range w.Topology.RegionNames() {
-		db, err := w.Databases.Database(region)
+		db, err := w.Databases.OpenDatabase(region)
 		if err != nil {
 			l.close()
 			return nil, err

@@ -127,7 +127,7 @@ func (s sample) maxWith(o sample) sample {
 }
 
 func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample, err error) {
-	db, err := w.Databases.Database(region)
+	db, err := w.Databases.OpenDatabase(region)
 	if err != nil {
 		return s, err
 	}

@@ -59,7 +59,7 @@ func Open(c *cli.Command, s *stack.Stack, out io.Writer) *Lab {
 
 // Program returns a command that runs the named Pangea program with args.
 func (l *Lab) Program(ctx context.Context, name string, args ...string) (*exec.Cmd, error) {
-	return l.stack.Program(ctx, name, args...)
+	return l.stack.ProgramCommand(ctx, name, args...)
 }
 
 // applyShortFlags sets flags to the given values if -short is set. Flags that the user set explicitly are unchanged.
@@ -76,10 +76,10 @@ func (l *Lab) applyShortFlags(values map[string]string) error {
 
 // UseSmallDisks puts the databases of clusters started later on small disks, so that fault injection can fill them. It
 // has no effect if the system does not permit such disks.
-func (l *Lab) UseSmallDisks() { l.stack.SmallDisks = true }
+func (l *Lab) UseSmallDisks() { l.stack.UseTmpfsDisks = true }
 
 // UseAllProcessors lets the processes of clusters started later use all processors.
-func (l *Lab) UseAllProcessors() { l.stack.AllProcessors = true }
+func (l *Lab) UseAllProcessors() { l.stack.UseAllCPUs = true }
 
 // BaseTopology returns the topology from the user's topology.yaml.
 func (l *Lab) BaseTopology() *topology.Topology { return l.stack.Topology() }

@@ -37,7 +37,7 @@ type World struct {
 // Databases gives direct access to each region's Postgres. The servers are temporary, so callers need not drop
 // databases that they create.
 type Databases interface {
-	Database(region string) (*sql.DB, error)
+	OpenDatabase(region string) (*sql.DB, error)
 	DSN(region string) (string, error)
 }
 
@@ -81,10 +81,10 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 
 // WithFreshStack starts the processes of a new, empty cluster on this machine, calls do, and deletes the cluster.
 func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
-	l.stack.Template = resolvePath(l.Command, ".pangea/template")
-	p := progress.StartServiceBar(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
-	fresh, err := l.stack.StartFresh(ctx, world, func(part, note string) {
-		if note != stack.Stopping && note != stack.Stopped { // do not print progress for stopping the processes left over from an earlier run
+	l.stack.PostgresTemplateDir = resolvePath(l.Command, ".pangea/template")
+	p := progress.StartServiceBar(l.Out(), len(l.stack.ProcessNames()), stack.ProgressStarting, stack.ProgressReady)
+	fresh, err := l.stack.StartTemporaryStack(ctx, world, func(part, note string) {
+		if note != stack.ProgressStopping && note != stack.ProgressStopped { // do not print progress for stopping the processes left over from an earlier run
 			p.Report(part, note)
 		}
 	})

@@ -31,8 +31,8 @@ import (
 
 // ProcessSet lists the processes to measure.
 type ProcessSet interface {
-	// PartNames returns the names of the processes, in the order in which reports list them.
-	PartNames() []string
+	// ProcessNames returns the names of the processes, in the order in which reports list them.
+	ProcessNames() []string
 
 	// Pids returns the pids of the processes that are running on this machine, by name.
 	Pids() (map[string]int, error)
@@ -55,7 +55,7 @@ type Meter struct {
 // New returns a Meter that samples at the given interval. database opens a region's database to read its WAL position;
 // if it is nil, WAL is not measured.
 func New(world *topology.Topology, parts ProcessSet, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
-	return &Meter{world: world, processes: parts, interval: every, database: database, names: slices.Clone(parts.PartNames()), extraProcesses: map[int32]string{}}
+	return &Meter{world: world, processes: parts, interval: every, database: database, names: slices.Clone(parts.ProcessNames()), extraProcesses: map[int32]string{}}
 }
 
 // Watch adds a process that is not part of the cluster, such as a load generator, to the measurements. Processes with

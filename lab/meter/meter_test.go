@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 // follow from it.
 func TestMeter_ReportsWhatARunCost(t *testing.T) {
 	s := start(t)
-	m := meter.New(s.Topology(), s, 200*time.Millisecond, s.Database)
+	m := meter.New(s.Topology(), s, 200*time.Millisecond, s.OpenDatabase)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- m.Run(ctx) }()
@@ -48,7 +48,7 @@ func TestMeter_ReportsWhatARunCost(t *testing.T) {
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	checkProcesses(t, r, s.PartNames())
+	checkProcesses(t, r, s.ProcessNames())
 	checkLogs(t, r)
 	checkLinks(t, r)
 }

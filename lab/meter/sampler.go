@@ -136,7 +136,7 @@ func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]st
 // refreshPids looks up the pids again only if a process is missing or has exited. The lookup may query a container
 // engine, which costs more than the rest of a sample.
 func (s *sampler) refreshPids(ctx context.Context) (err error) {
-	complete := len(s.pids) == len(s.parts.PartNames())
+	complete := len(s.pids) == len(s.parts.ProcessNames())
 	for _, pid := range s.pids {
 		there, err := process.PidExistsWithContext(ctx, int32(pid))
 		complete = complete && err == nil && there

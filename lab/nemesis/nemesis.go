@@ -95,8 +95,8 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err := os.MkdirAll(h.dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of findings: %w", err)
 	}
-	s.Template = filepath.Join(h.dir, "..", "template")
-	if s.SmallDisks = os.Getuid() == 0; !s.SmallDisks {
+	s.PostgresTemplateDir = filepath.Join(h.dir, "..", "template")
+	if s.UseTmpfsDisks = os.Getuid() == 0; !s.UseTmpfsDisks {
 		h.logf("no disk will be full: that takes a mount, and so root")
 	}
 	if c.NArg() == 1 {

@@ -80,7 +80,7 @@ func spoil(t *testing.T, root string) {
 		if err != nil {
 			return err.Error()
 		}
-		db, err := s.Database("us")
+		db, err := s.OpenDatabase("us")
 		if err != nil {
 			return err.Error()
 		}

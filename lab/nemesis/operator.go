@@ -33,14 +33,14 @@ func newOperator(parts *stack.Stack, s *shop) *operator {
 	return &operator{Stack: parts, shop: s, toFreeze: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
-// Save backs up region, and records that the backup exists. Like Restore and DamageStream, it implements
+// SaveDisks backs up region, and records that the backup exists. Like Restore and DamageStream, it implements
 // chaos.LocalProcesses.
-func (o *operator) Save(ctx context.Context, region string) error {
+func (o *operator) SaveDisks(ctx context.Context, region string) error {
 	var b backupStatus
 	if o.shop.plan.load.singleRegion {
 		b.before = o.status(region)
 	}
-	err := o.Stack.Save(ctx, region)
+	err := o.Stack.SaveDisks(ctx, region)
 	if err == nil && b.before.Ready {
 		b.after = o.status(region)
 	}
@@ -51,14 +51,14 @@ func (o *operator) Save(ctx context.Context, region string) error {
 	return err
 }
 
-func (o *operator) Restore(ctx context.Context, region string, machine bool) error {
+func (o *operator) RestoreDisks(ctx context.Context, region string, machine bool) error {
 	if o.restored[region] = o.saved[region]; o.saved[region] && (machine || o.harmed[region]) {
 		defer o.closeShop(region)()
 	}
 	if o.shop.plan.load.singleRegion && !machine {
 		return o.restoreSingleRegion(ctx, region)
 	}
-	return o.Stack.Restore(ctx, region, machine)
+	return o.Stack.RestoreDisks(ctx, region, machine)
 }
 
 func (o *operator) DamageStream(ctx context.Context, region string, how chaos.StreamDamage) error {

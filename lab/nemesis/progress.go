@@ -138,7 +138,7 @@ func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p plan, befor
 // of the guarantee named promise.
 func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
 	for _, name := range regions {
-		db, err := w.Databases.Database(name)
+		db, err := w.Databases.OpenDatabase(name)
 		if err != nil {
 			return err
 		}

@@ -60,7 +60,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	promised := b.before.Ready && b.after.Ready && b.before.Instance == now.Instance && b.before.Epoch == now.Epoch &&
 		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+maxUnshipped && o.hasEntry(ctx, log, b.before.Head.Seq)
 	o.shop.log.Printf("the restore of %s must recover writes: %v", name, promised)
-	if err := o.Stack.Restore(ctx, name, false); err != nil || !promised {
+	if err := o.Stack.RestoreDisks(ctx, name, false); err != nil || !promised {
 		return err
 	}
 	err := awaitOrFail(ctx, "a restored region recovers writes from its stream", func() (string, error) {
@@ -76,7 +76,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 
 // hasEntry reports whether the region that writes log still has entry number seq in its database.
 func (o *operator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
-	db, err := o.Database(log.Region)
+	db, err := o.OpenDatabase(log.Region)
 	if err != nil {
 		return false
 	}

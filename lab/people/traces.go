@@ -58,7 +58,7 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error
 }
 
 func (p *People) searchStored(ctx context.Context, w *experiment.World, region string, in map[string]search.MarkerSet) error {
-	db, err := w.Databases.Database(region)
+	db, err := w.Databases.OpenDatabase(region)
 	if err != nil {
 		return err
 	}

@@ -128,7 +128,7 @@ func (m *mesh) start(ctx context.Context) (err error) {
 		if err := m.stack.Start(ctx, "postgres-"+name); err != nil {
 			return err
 		}
-		if m.nodes[name], err = m.stack.Database(name); err != nil {
+		if m.nodes[name], err = m.stack.OpenDatabase(name); err != nil {
 			return err
 		}
 		m.nodes[name].SetMaxIdleConns(maxIdleConns)

@@ -125,7 +125,7 @@ func (t *trial) countRows(ctx context.Context, prefix, tables, limit string) (su
 		counts = append(counts, fmt.Sprintf("(select count(*) from (select from %s where key > $1 || ':' and key < $1 || ';' limit %s) found)", table, limit))
 	}
 	for _, name := range t.Topology.RegionNames() {
-		db, err := t.Databases.Database(name)
+		db, err := t.Databases.OpenDatabase(name)
 		if err != nil {
 			return 0, err
 		}

@@ -70,7 +70,7 @@ func (s *searcher) searchAll(ctx context.Context) error {
 // values. A scan of the data files also finds them in dead rows, because the experiment's values are too short for
 // Postgres to compress.
 func (s *searcher) searchDatabase(ctx context.Context, region string) error {
-	db, err := s.Databases.Database(region)
+	db, err := s.Databases.OpenDatabase(region)
 	if err != nil {
 		return err
 	}

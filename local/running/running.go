@@ -34,7 +34,9 @@ func DetectStack(ctx context.Context, local *stack.Stack, root string) (Processe
 	return local, nil
 }
 
-func AnyAlive(parts chaos.Processes) bool { return slices.ContainsFunc(parts.PartNames(), parts.Alive) }
+func AnyAlive(parts chaos.Processes) bool {
+	return slices.ContainsFunc(parts.ProcessNames(), parts.Alive)
+}
 
 // containerProcesses implements Processes for containers. It sets clock skew through the local stack, because the
 // containers read their offsets from that stack's files.
@@ -43,7 +45,9 @@ type containerProcesses struct {
 	localStack *stack.Stack
 }
 
-func (c containerProcesses) Skew(region string, by time.Duration) error {
-	return c.localStack.Skew(region, by)
+func (c containerProcesses) SkewClock(region string, by time.Duration) error {
+	return c.localStack.SkewClock(region, by)
 }
-func (c containerProcesses) Unskew(region string) error { return c.localStack.Unskew(region) }
+func (c containerProcesses) ResetClockSkew(region string) error {
+	return c.localStack.ResetClockSkew(region)
+}

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 )
 
-// SwapBuild kills a region's process and restarts it with the executable program, or with the stack's own build if
+// SwapRegionExecutable kills a region's process and restarts it with the executable program, or with the stack's own build if
 // program is empty. It does not wait for readiness.
-func (s *Stack) SwapBuild(ctx context.Context, region, program string) error {
+func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
 	}
@@ -24,11 +24,11 @@ func (s *Stack) SwapBuild(ctx context.Context, region, program string) error {
 			return fmt.Errorf("find another build of the region: %w", err)
 		}
 	}
-	link := s.swappedBuildLink(region)
+	link := s.swappedExecutableSymlink(region)
 	if _, err := os.Lstat(link); program == "" && errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	return s.restartAround(ctx, []string{"region-" + region}, func() error {
+	return s.killRunAndRestart(ctx, []string{"region-" + region}, func() error {
 		if program == "" {
 			return os.Remove(link)
 		}
@@ -39,16 +39,16 @@ func (s *Stack) SwapBuild(ctx context.Context, region, program string) error {
 	})
 }
 
-// swappedBuildLink returns the path of the symlink to the executable chosen by SwapBuild. The symlink is named "region"
+// swappedExecutableSymlink returns the path of the symlink to the executable chosen by SwapRegionExecutable. The symlink is named "region"
 // because pangea selects its command by the name it is invoked as.
-func (s *Stack) swappedBuildLink(region string) string {
+func (s *Stack) swappedExecutableSymlink(region string) string {
 	return s.statePath("builds", region, "region")
 }
 
-// regionCommand returns the command that runs a region, with the executable chosen by SwapBuild if there is one.
+// regionCommand returns the command that runs a region, with the executable chosen by SwapRegionExecutable if there is one.
 func (s *Stack) regionCommand(ctx context.Context, region string, args ...string) (*exec.Cmd, error) {
-	cmd, err := s.Program(ctx, "region", args...)
-	other := s.swappedBuildLink(region)
+	cmd, err := s.ProgramCommand(ctx, "region", args...)
+	other := s.swappedExecutableSymlink(region)
 	if _, none := os.Lstat(other); err == nil && none == nil {
 		cmd.Path, cmd.Args[0] = other, other
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// CompleteNames prints shell completions for c: its flags, and the names of regions and processes.
-func CompleteNames(ctx context.Context, c *cli.Command) {
+// PrintShellCompletions prints shell completions for c: its flags, and the names of regions and processes.
+func PrintShellCompletions(ctx context.Context, c *cli.Command) {
 	cli.DefaultCompleteWithFlags(ctx, c)
 	s, err := Open(c.String("root"))
 	if err != nil {
 		return // without a topology there are no names to complete
 	}
-	for _, name := range slices.Concat(s.topo.RegionNames(), s.PartNames()) {
+	for _, name := range slices.Concat(s.topo.RegionNames(), s.ProcessNames()) {
 		fmt.Fprintln(c.Root().Writer, name)
 	}
 }

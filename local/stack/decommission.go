@@ -24,9 +24,9 @@ var ErrDecommissionIncomplete = errors.New("it has ended before the others had i
 // completion message starts.
 const decommissionMarker = "leaving\n" + settingsSeparator
 
-// removedParts returns the processes that are no longer in topology.yaml but are still running or have not finished
+// removedProcesses returns the processes that are no longer in topology.yaml but are still running or have not finished
 // decommissioning.
-func (s *Stack) removedParts(pids map[string]int) []string {
+func (s *Stack) removedProcesses(pids map[string]int) []string {
 	names := slices.Collect(maps.Keys(pids))
 	files, _ := os.ReadDir(s.statePath("run")) // the directory does not exist before the first start
 	for _, file := range files {
@@ -39,12 +39,12 @@ func (s *Stack) removedParts(pids map[string]int) []string {
 		}
 	}
 	slices.Sort(names)
-	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.PartNames(), name) })
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.ProcessNames(), name) })
 }
 
-// stopRemoved stops the named processes, which are no longer in topology.yaml: first routers, then regions once their
+// stopRemovedProcesses stops the named processes, which are no longer in topology.yaml: first routers, then regions once their
 // peers have all their writes, then the rest.
-func (s *Stack) stopRemoved(ctx context.Context, names []string, report ProgressFunc) error {
+func (s *Stack) stopRemovedProcesses(ctx context.Context, names []string, report ProgressFunc) error {
 	rank := func(name string) int {
 		return slices.IndexFunc([]string{"router-", "region-", ""}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 	}
@@ -55,7 +55,7 @@ func (s *Stack) stopRemoved(ctx context.Context, names []string, report Progress
 				return err
 			}
 		}
-		if err := s.stopOutdated(ctx, []string{name}, report); err != nil {
+		if err := s.stopOutdatedProcesses(ctx, []string{name}, report); err != nil {
 			return err
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func TestUpReportsARegionThatDiedWhileItWasLeaving(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	interrupted(t, root, s)
 	if err := s.Start(t.Context(), "postgres-us"); err != nil {
 		t.Fatal(err)
@@ -94,7 +94,7 @@ func counter(t *testing.T, url string) int {
 func TestStartReadsTheTopologyAgain(t *testing.T) {
 	root := newBuiltRoot(t)
 	before := openStack(t, root)
-	up(t, before, before.PartNames())
+	up(t, before, before.ProcessNames())
 	if err := before.Kill("region-us"); err != nil {
 		t.Fatal(err)
 	}

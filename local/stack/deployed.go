@@ -22,17 +22,17 @@ import (
 // across continents.
 const remoteStatusTimeout = 8 * time.Second
 
-// Deployed reports whether the regions run on other machines: topology.yaml names remote hosts, and Up has never
+// IsDeployedRemotely reports whether the regions run on other machines: topology.yaml names remote hosts, and Up has never
 // started a region in this folder.
-func (s *Stack) Deployed() bool { return s.topo.IsMultiHost() && !s.startedHere() }
+func (s *Stack) IsDeployedRemotely() bool { return s.topo.IsMultiHost() && !s.wasStartedLocally() }
 
-// mayRunAsServices reports whether something other than Up, such as systemd, may be running the processes on this
+// mayRunUnderSystemd reports whether something other than Up, such as systemd, may be running the processes on this
 // machine.
-func (s *Stack) mayRunAsServices() bool {
-	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.HasExternalDatabase() })
+func (s *Stack) mayRunUnderSystemd() bool {
+	return !s.wasStartedLocally() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.HasExternalDatabase() })
 }
 
-func (s *Stack) startedHere() bool {
+func (s *Stack) wasStartedLocally() bool {
 	return slices.ContainsFunc(s.topo.RegionNames(), func(name string) bool {
 		_, err := os.Stat(s.LogFile("region-" + name))
 		return err == nil
@@ -51,18 +51,18 @@ func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
 	return err != nil || own.Close() != nil
 }
 
-// deployedStatus fetches the status of the witness, the regions and the routers over HTTP.
-func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
+// fetchRemoteStatus fetches the status of the witness, the regions and the routers over HTTP.
+func (s *Stack) fetchRemoteStatus(ctx context.Context) []ProcessStatus {
 	ctx, cancel := context.WithTimeout(ctx, remoteStatusTimeout)
 	defer cancel()
 	via := trust.NewUnproxiedClient(s.topo)
-	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
+	servers := slices.DeleteFunc(s.statusEndpoints(), func(p statusEndpoint) bool {
 		return p.statusPath == routerStatusPath && s.topo.IsMultiHost() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})
-	all, read := make([]PartStatus, len(servers)), make([]*statusResponse, len(servers))
+	all, read := make([]ProcessStatus, len(servers)), make([]*statusResponse, len(servers))
 	var asking sync.WaitGroup
 	for i, p := range servers {
-		asking.Go(func() { all[i], read[i] = p.status(ctx, via) })
+		asking.Go(func() { all[i], read[i] = p.fetchProcessStatus(ctx, via) })
 	}
 	asking.Wait()
 	byName := statusResponses{}
@@ -71,32 +71,32 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	}
 	for i, p := range read {
 		if p != nil {
-			all[i].setProblems(append(p.ownProblems(), byName.networkProblems(s.topo, p)...))
+			all[i].setProblems(append(p.selfReportedProblems(), byName.networkProblems(s.topo, p)...))
 		}
 	}
 	return all
 }
 
-// server describes where to fetch the status of a region, router or witness process. In a remote deployment, the
+// statusEndpoint describes where to fetch the status of a region, router or witness process. In a remote deployment, the
 // process runs as the given systemd unit.
-type server struct{ name, systemdUnit, address, statusPath string }
+type statusEndpoint struct{ name, systemdUnit, address, statusPath string }
 
 const regionStatusPath, routerStatusPath, witnessStatusPath = "/status", "/router/status", "/world"
 
-func (s *Stack) servers() (all []server) {
+func (s *Stack) statusEndpoints() (all []statusEndpoint) {
 	if w := s.topo.Witness; w != nil {
-		all = append(all, server{region.Witness, "pangea-witness", w.HTTP, witnessStatusPath})
+		all = append(all, statusEndpoint{region.Witness, "pangea-witness", w.HTTP, witnessStatusPath})
 	}
 	for _, r := range s.topo.Regions {
-		all = append(all, server{"region-" + r.Name, "pangea-region@" + r.Name, r.HTTP, regionStatusPath})
+		all = append(all, statusEndpoint{"region-" + r.Name, "pangea-region@" + r.Name, r.HTTP, regionStatusPath})
 	}
 	for _, r := range s.topo.Regions {
-		all = append(all, server{"router-" + r.Name, "pangea-router@" + r.Name, r.Router, routerStatusPath})
+		all = append(all, statusEndpoint{"router-" + r.Name, "pangea-router@" + r.Name, r.Router, routerStatusPath})
 	}
 	return all
 }
 
-func (p server) fetchStatus(ctx context.Context, via *http.Client) (*statusResponse, error) {
+func (p statusEndpoint) fetchStatus(ctx context.Context, via *http.Client) (*statusResponse, error) {
 	read := &statusResponse{}
 	if err := request.GetJSON(ctx, via, "http://"+p.address, p.statusPath, read); err != nil {
 		return nil, err
@@ -104,21 +104,21 @@ func (p server) fetchStatus(ctx context.Context, via *http.Client) (*statusRespo
 	return read, nil
 }
 
-// status queries the server and returns a summary of its state, along with the raw response. The caller must fill in
+// fetchProcessStatus queries the server and returns a summary of its state, along with the raw response. The caller must fill in
 // the summary's Problems. The response is nil if it could not be fetched.
-func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *statusResponse) {
-	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.systemdUnit}
+func (p statusEndpoint) fetchProcessStatus(ctx context.Context, via *http.Client) (ProcessStatus, *statusResponse) {
+	status := ProcessStatus{Name: p.name, Address: p.address, State: StateReady, LogLocation: "journalctl -u " + p.systemdUnit}
 	read, err := p.fetchStatus(ctx, via)
 	if err == nil && p.statusPath != regionStatusPath {
 		_, err = request.Fetch(ctx, via, http.MethodGet, "http://"+p.address, "/readyz")
 	}
 	switch {
 	case err != nil:
-		status.State, status.Reason = classifyError(err)
+		status.State, status.StateReason = classifyError(err)
 	case p.statusPath == regionStatusPath && !read.Ready:
-		status.State, status.Reason = StateNotReady, read.NotReadyReason
-	case p.statusPath == routerStatusPath && read.CurrentRegion != read.Region: // the router is bypassing its own region, for example because that region is drained
-		status.Reason = "sends its clients to " + read.CurrentRegion
+		status.State, status.StateReason = StateNotReady, read.NotReadyReason
+	case p.statusPath == routerStatusPath && read.CurrentUpstreamRegion != read.Region: // the router is bypassing its own region, for example because that region is drained
+		status.StateReason = "sends its clients to " + read.CurrentUpstreamRegion
 	}
 	return status, read
 }

@@ -32,7 +32,7 @@ func TestDeployed(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if s.Deployed() != c.want {
+		if s.IsDeployedRemotely() != c.want {
 			t.Errorf("%s: deployed is %v", name, !c.want)
 		}
 	}
@@ -60,13 +60,13 @@ func TestProblems(t *testing.T) {
 		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; cannot reach ap; " +
 			"cannot reach eu at eu.example.com:4201, although eu.example.com:8101 responds; " +
 			"keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few",
-		{Upstreams: []upstream{{"eu", "eu:8101", "is silent", 2}, {"ap", "ap:8101", "is silent", 2}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",
-		{Upstreams: []upstream{{"eu", "eu:8101", "was silent", 0}}}:                                   "",
+		{Upstreams: []routerUpstream{{"eu", "eu:8101", "is silent", 2}, {"ap", "ap:8101", "is silent", 2}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",
+		{Upstreams: []routerUpstream{{"eu", "eu:8101", "was silent", 0}}}:                                   "",
 	} {
-		got := PartStatus{State: StateReady}
-		got.setProblems(append(p.ownProblems(), all.networkProblems(topo, p)...))
-		if got.Reason != want || (got.State == StateReady) != (want == "") {
-			t.Errorf("the part is %s: got %q, want %q", got.State, got.Reason, want)
+		got := ProcessStatus{State: StateReady}
+		got.setProblems(append(p.selfReportedProblems(), all.networkProblems(topo, p)...))
+		if got.StateReason != want || (got.State == StateReady) != (want == "") {
+			t.Errorf("the part is %s: got %q, want %q", got.State, got.StateReason, want)
 		}
 	}
 }

@@ -20,12 +20,12 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 	if r.HasExternalDatabase() {
 		return fmt.Errorf("the database of %s is not Pangea's to delete: topology.yaml has a connection string of it", region)
 	}
-	return s.whileKilled(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
+	return s.withProcessesKilled(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
 }
 
-// whileKilled kills the named processes and calls do while holding the stack's lock, so that no other command can
+// withProcessesKilled kills the named processes and calls do while holding the stack's lock, so that no other command can
 // restart them.
-func (s *Stack) whileKilled(ctx context.Context, names []string, do func() error) error {
+func (s *Stack) withProcessesKilled(ctx context.Context, names []string, do func() error) error {
 	// Kill before locking. Another command may hold the lock while it waits for these processes to start, and killing
 	// them ends that wait.
 	if err := s.killAll(names); err != nil {
@@ -50,8 +50,8 @@ func (s *Stack) killAll(names []string) error {
 	return errors.Join(failed...)
 }
 
-// forceRemovedFile returns the path of the marker file that MarkForceRemoved writes for region.
-func (s *Stack) forceRemovedFile(region string) string { return s.statePath(region, "given-up") }
+// forceRemovedMarkerFile returns the path of the marker file that MarkForceRemoved writes for region.
+func (s *Stack) forceRemovedMarkerFile(region string) string { return s.statePath(region, "given-up") }
 
 // MarkForceRemoved records that the regions were removed without handing over their writes, so their data must not be
 // reused.
@@ -59,7 +59,7 @@ func (s *Stack) MarkForceRemoved(regions []string) error {
 	for _, name := range regions {
 		err := os.MkdirAll(s.statePath(name), 0o755)
 		if err == nil {
-			err = os.WriteFile(s.forceRemovedFile(name), nil, 0o644)
+			err = os.WriteFile(s.forceRemovedMarkerFile(name), nil, 0o644)
 		}
 		if err == nil {
 			err = os.RemoveAll(s.settingsFile("region-" + name)) // cancels any pending decommissioning
@@ -73,7 +73,7 @@ func (s *Stack) MarkForceRemoved(regions []string) error {
 
 // IsForceRemoved reports whether the region's data on disk dates from before a forced removal.
 func (s *Stack) IsForceRemoved(region string) bool {
-	_, err := os.Stat(s.forceRemovedFile(region))
+	_, err := os.Stat(s.forceRemovedMarkerFile(region))
 	return err == nil
 }
 
@@ -83,13 +83,13 @@ func (s *Stack) HasData(region string) bool {
 	if err != nil || r.HasExternalDatabase() {
 		return err == nil
 	}
-	return s.cluster(r, postgres.Binaries{}).Exists()
+	return s.postgresCluster(r, postgres.Binaries{}).Exists()
 }
 
 // removeData deletes a region's stream and, unless it is external, its database.
 func (s *Stack) removeData(r topology.Region) error {
 	if !r.HasExternalDatabase() {
-		if err := s.cluster(r, postgres.Binaries{}).Remove(); err != nil {
+		if err := s.postgresCluster(r, postgres.Binaries{}).Remove(); err != nil {
 			return fmt.Errorf("remove postgres-%s: %w", r.Name, err)
 		}
 	}

@@ -18,9 +18,9 @@ import (
 // copies.
 const tmpfsOptions = "size=640m,mode=755"
 
-// mountPoint returns the directory where mountDisks mounts the tmpfs for a region's database.
-func (s *Stack) mountPoint(region string) string {
-	return filepath.Join(s.clustersDir(), "disk-"+region)
+// tmpfsMountPoint returns the directory where mountDisks mounts the tmpfs for a region's database.
+func (s *Stack) tmpfsMountPoint(region string) string {
+	return filepath.Join(s.postgresDataRoot(), "disk-"+region)
 }
 
 // mountDisks mounts a small tmpfs for each region's database. If mounting is not permitted, as in many containers, it
@@ -30,7 +30,7 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 		return err
 	}
 	for _, region := range s.topo.RegionNames() {
-		dir := s.mountPoint(region)
+		dir := s.tmpfsMountPoint(region)
 		if err := os.MkdirAll(dir, 0o755); err != nil {
 			return fmt.Errorf("make a small disk: %w", err)
 		}
@@ -43,13 +43,13 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 
 // unmountDisks undoes mountDisks, including for regions that have since been removed.
 func (s *Stack) unmountDisks(ctx context.Context) error {
-	files, _ := os.ReadDir(s.clustersDir()) // the directory does not exist before the first start
+	files, _ := os.ReadDir(s.postgresDataRoot()) // the directory does not exist before the first start
 	for _, file := range files {
 		region, isDisk := strings.CutPrefix(file.Name(), "disk-")
 		if !isDisk {
 			continue
 		}
-		dir := s.mountPoint(region)
+		dir := s.tmpfsMountPoint(region)
 		unmounted := process.Run(exec.CommandContext(ctx, "umount", "-l", dir)) // fails harmlessly if a reboot has unmounted the disk
 		if err := os.RemoveAll(dir); err != nil {
 			return errors.Join(fmt.Errorf("remove a small disk: %w", err), unmounted)
@@ -60,7 +60,7 @@ func (s *Stack) unmountDisks(ctx context.Context) error {
 
 // FillDisk uses up all free space on the disk of a region's database, until FreeDisk is called.
 func (s *Stack) FillDisk(region string) error {
-	if !isMountPoint(s.mountPoint(region)) {
+	if !isMountPoint(s.tmpfsMountPoint(region)) {
 		return fmt.Errorf("the database of %s has no disk of its own, and filling a shared disk would affect other programs: only `pangea nemesis` as root makes one", region)
 	}
 	f, err := os.OpenFile(s.ballastFile(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
@@ -88,5 +88,5 @@ func isMountPoint(dir string) bool {
 func (s *Stack) FreeDisk(region string) error { return os.RemoveAll(s.ballastFile(region)) }
 
 func (s *Stack) ballastFile(region string) string {
-	return filepath.Join(s.mountPoint(region), "ballast")
+	return filepath.Join(s.tmpfsMountPoint(region), "ballast")
 }

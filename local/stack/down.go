@@ -21,8 +21,8 @@ const stopTimeout = 20 * time.Second
 
 // Progress messages that Down reports for each process.
 const (
-	Stopping = "stopping"
-	Stopped  = "stopped"
+	ProgressStopping = "stopping"
+	ProgressStopped  = "stopped"
 )
 
 // Down stops all processes gracefully, and kills any that exceed stopTimeout.
@@ -36,7 +36,7 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 		return err
 	}
 	for _, region := range s.topo.RegionNames() { // injected clock skew must not survive a shutdown of the stack
-		if err := s.Unskew(region); err != nil {
+		if err := s.ResetClockSkew(region); err != nil {
 			return err
 		}
 	}
@@ -45,7 +45,7 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 
 func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	for _, region := range s.topo.RegionNames() { // a region with stalled commits could not shut down cleanly
-		if err := s.Unstall(ctx, region); err != nil {
+		if err := s.ResumeCommits(ctx, region); err != nil {
 			return err
 		}
 	}
@@ -53,13 +53,13 @@ func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	if err != nil {
 		return err
 	}
-	if err := s.stopOutdated(ctx, s.removedParts(pids), report); err != nil {
+	if err := s.stopOutdatedProcesses(ctx, s.removedProcesses(pids), report); err != nil {
 		return err
 	}
 	for _, stage := range slices.Backward(s.startupStages) {
 		g, ctx := errgroup.WithContext(ctx)
 		for _, p := range stage {
-			g.Go(func() error { return s.stopPart(ctx, p.name, report) })
+			g.Go(func() error { return s.stopProcess(ctx, p.name, report) })
 		}
 		if err := g.Wait(); err != nil {
 			return err
@@ -68,14 +68,14 @@ func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	return nil
 }
 
-func (s *Stack) stopPart(ctx context.Context, name string, report ProgressFunc) error {
+func (s *Stack) stopProcess(ctx context.Context, name string, report ProgressFunc) error {
 	waiting, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	signal := syscall.SIGTERM
 	if strings.HasPrefix(name, "postgres-") {
 		signal = postgres.StopSignal
 	}
-	report(name, Stopping)
+	report(name, ProgressStopping)
 	err := process.Stop(waiting, s.pidFile(name), signal)
 	if waiting.Err() != nil && ctx.Err() == nil {
 		report(name, fmt.Sprintf("killed: it did not stop within %v", stopTimeout))
@@ -84,7 +84,7 @@ func (s *Stack) stopPart(ctx context.Context, name string, report ProgressFunc) 
 	if err != nil {
 		return fmt.Errorf("stop %s: %w", name, err)
 	}
-	report(name, Stopped)
+	report(name, ProgressStopped)
 	if err := os.Remove(s.pidFile(name)); err != nil && !errors.Is(err, os.ErrNotExist) { // Status reports a leftover pid file as a crash
 		return fmt.Errorf("remove pid file: %w", err)
 	}
@@ -102,18 +102,18 @@ func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
 		return err
 	}
-	if err := s.cleanFresh(ctx, report); err != nil {
+	if err := s.removeTemporaryStack(ctx, report); err != nil {
 		return err
 	}
-	if err := s.removeState(); err != nil {
+	if err := s.removeStateFiles(); err != nil {
 		return err
 	}
-	return s.removeTrustKey()
+	return s.removeTrustSetting()
 }
 
-// removeState deletes everything in .pangea except the executables, the results of `pangea nemesis` and the lock file.
+// removeStateFiles deletes everything in .pangea except the executables, the results of `pangea nemesis` and the lock file.
 // The caller must hold the lock.
-func (s *Stack) removeState() error {
+func (s *Stack) removeStateFiles() error {
 	for _, r := range s.topo.Regions {
 		if err := s.removeData(r); err != nil {
 			return err

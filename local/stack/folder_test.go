@@ -25,7 +25,7 @@ func TestUpInAnyFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := openStack(t, first)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	counter := "http://" + s.Topology().Regions[0].Router + "/counter/kept"
 	ask(t, http.MethodPost, counter+"/incr")
 
@@ -33,7 +33,7 @@ func TestUpInAnyFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = openStack(t, second)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	ask(t, http.MethodPost, counter+"/incr")
 	if _, err := os.Stat(first); !os.IsNotExist(err) {
 		t.Errorf("something still writes to the former place: %v", err)
@@ -51,7 +51,7 @@ func TestUpInAnyFolder(t *testing.T) {
 	if err := copied.Clean(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":2`) {
 		t.Errorf("after all: %s, want the value 2", got)
 	}

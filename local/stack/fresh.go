@@ -14,31 +14,31 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// freshDir is the directory below .pangea in which StartFresh creates its temporary stack.
-const freshDir = "bench"
+// temporaryStackDir is the directory below .pangea in which StartTemporaryStack creates its temporary stack.
+const temporaryStackDir = "bench"
 
-// StartFresh starts an empty stack with the given topology in .pangea/bench. Every benchmark thus begins in the same
+// StartTemporaryStack starts an empty stack with the given topology in .pangea/bench. Every benchmark thus begins in the same
 // state, and leaves the main stack's data alone. It fails while the main stack is running, because both use the same
 // ports. The caller must call Clean on the result.
-func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report ProgressFunc) (*Stack, error) {
+func (s *Stack) StartTemporaryStack(ctx context.Context, world *topology.Topology, report ProgressFunc) (*Stack, error) {
 	if err := s.CheckStopped(); err != nil {
 		return nil, err
 	}
-	if err := s.cleanFresh(ctx, report); err != nil {
+	if err := s.removeTemporaryStack(ctx, report); err != nil {
 		return nil, fmt.Errorf("clean up after the last measurement: %w", err)
 	}
-	world, err := isolateTopology(world)
+	world, err := withoutExternalResources(world)
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(s.installExecutable(), s.makeFreshRoot(world)); err != nil {
+	if err := errors.Join(s.installExecutable(), s.makeTemporaryStackDir(world)); err != nil {
 		return nil, fmt.Errorf("make the root of a fresh stack: %w", err)
 	}
-	fresh, err := Open(s.statePath(freshDir))
+	fresh, err := Open(s.statePath(temporaryStackDir))
 	if err != nil {
 		return nil, err
 	}
-	if fresh.Template, fresh.AllProcessors = s.Template, s.AllProcessors; s.SmallDisks {
+	if fresh.PostgresTemplateDir, fresh.UseAllCPUs = s.PostgresTemplateDir, s.UseAllCPUs; s.UseTmpfsDisks {
 		err = fresh.mountDisks(ctx)
 	}
 	if err == nil {
@@ -56,15 +56,15 @@ func (s *Stack) StartFresh(ctx context.Context, world *topology.Topology, report
 // CheckStopped returns an error if any of the stack's processes is running. Benchmarks call it because they need the
 // same ports.
 func (s *Stack) CheckStopped() error {
-	if slices.ContainsFunc(s.PartNames(), s.Alive) {
+	if slices.ContainsFunc(s.ProcessNames(), s.Alive) {
 		return errors.New("the stack is up, and the measurement needs its ports: stop it with `pangea down`, its data is kept")
 	}
 	return nil
 }
 
-// isolateTopology returns a copy of the topology in which external databases and credentials are replaced by local
+// withoutExternalResources returns a copy of the topology in which external databases and credentials are replaced by local
 // ones. It fails if the topology uses an external NATS cluster.
-func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
+func withoutExternalResources(world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
 		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")
 	}
@@ -86,8 +86,8 @@ func isolateTopology(world *topology.Topology) (*topology.Topology, error) {
 	return &own, nil
 }
 
-func (s *Stack) makeFreshRoot(world *topology.Topology) error {
-	state := s.statePath(freshDir, ".pangea")
+func (s *Stack) makeTemporaryStackDir(world *topology.Topology) error {
+	state := s.statePath(temporaryStackDir, ".pangea")
 	if err := os.MkdirAll(state, 0o755); err != nil {
 		return err
 	}
@@ -95,15 +95,15 @@ func (s *Stack) makeFreshRoot(world *topology.Topology) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(s.statePath(freshDir, "topology.yaml"), text, 0o644); err != nil {
+	if err := os.WriteFile(s.statePath(temporaryStackDir, "topology.yaml"), text, 0o644); err != nil {
 		return err
 	}
 	return replaceAtomically(filepath.Join(state, "bin"), func(next string) error { return os.Symlink(s.statePath("bin"), next) })
 }
 
-// cleanFresh stops and deletes the temporary stack created by StartFresh, if there is one.
-func (s *Stack) cleanFresh(ctx context.Context, report ProgressFunc) error {
-	fresh, err := Open(s.statePath(freshDir))
+// removeTemporaryStack stops and deletes the temporary stack created by StartTemporaryStack, if there is one.
+func (s *Stack) removeTemporaryStack(ctx context.Context, report ProgressFunc) error {
+	fresh, err := Open(s.statePath(temporaryStackDir))
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}

@@ -18,16 +18,16 @@ import (
 func TestFreshTakesNothing(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	counter := "http://" + s.Topology().Regions[0].HTTP + "/counter/kept"
 	ask(t, http.MethodPost, counter+"/incr")
-	if _, err := s.StartFresh(t.Context(), s.Topology(), discardProgress); err == nil || !strings.Contains(err.Error(), "pangea down") {
+	if _, err := s.StartTemporaryStack(t.Context(), s.Topology(), discardProgress); err == nil || !strings.Contains(err.Error(), "pangea down") {
 		t.Fatalf("beside the stack: got %v, want what to do", err)
 	}
 	if err := s.Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
-	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.PartNames()) {
+	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.ProcessNames()) {
 		t.Fatalf("after down, down are %v, want all", got)
 	}
 	for range 2 { // the second finds what the first left
@@ -40,7 +40,7 @@ func TestFreshTakesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	if got := ask(t, http.MethodGet, counter); !strings.Contains(got, `"value":1`) {
 		t.Fatalf("after the fresh stacks: %s, want 1", got)
 	}
@@ -55,7 +55,7 @@ func TestFreshTakesNothing(t *testing.T) {
 // startFresh also checks that the world is the one that was asked for.
 func startFresh(t *testing.T, s *stack.Stack) *stack.Stack {
 	t.Helper()
-	fresh, err := s.StartFresh(t.Context(), s.Topology(), discardProgress)
+	fresh, err := s.StartTemporaryStack(t.Context(), s.Topology(), discardProgress)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,16 +20,16 @@ func (s *Stack) DamageStream(ctx context.Context, region string, how chaos.Strea
 		return fmt.Errorf("the stream of %s is in a NATS cluster, which is not Pangea's to harm", region)
 	}
 	if how == chaos.DamageRollback {
-		if err := s.checkSaved(region); err != nil {
+		if err := s.checkSavedCopyExists(region); err != nil {
 			return err
 		}
 	}
-	return s.restartAround(ctx, []string{"region-" + region}, func() error {
+	return s.killRunAndRestart(ctx, []string{"region-" + region}, func() error {
 		switch how {
 		case chaos.DamageTruncate:
-			return s.changeStream(region, truncateTail)
+			return s.modifyNewestStreamFile(region, truncateTail)
 		case chaos.DamageCorrupt:
-			return s.changeStream(region, flipByte)
+			return s.modifyNewestStreamFile(region, flipByte)
 		case chaos.DamageRollback:
 			return s.restoreStream(ctx, region)
 		}
@@ -37,9 +37,9 @@ func (s *Stack) DamageStream(ctx context.Context, region string, how chaos.Strea
 	})
 }
 
-// changeStream rewrites the newest message block file of a region's NATS stream with the given function. It does
+// modifyNewestStreamFile rewrites the newest message block file of a region's NATS stream with the given function. It does
 // nothing if there is no such file.
-func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
+func (s *Stack) modifyNewestStreamFile(region string, change func([]byte) []byte) error {
 	blocks, err := filepath.Glob(s.statePath(region, "stream", "jetstream", "*", "streams", "*", "msgs", "*.blk"))
 	if err != nil || len(blocks) == 0 {
 		return err

@@ -26,7 +26,7 @@ func InitTopology(root string, ports int) (written bool, err error) {
 	case ports == 0:
 		return false, nil
 	default:
-		text = withPorts(text, ports)
+		text = withPortOffset(text, ports)
 	}
 	if _, err := topology.Parse(file, text); err != nil {
 		return false, fmt.Errorf("%w: nothing was written", err)
@@ -38,13 +38,13 @@ func InitTopology(root string, ports int) (written bool, err error) {
 	return true, nil
 }
 
-var portsLine = regexp.MustCompile(`(?m)^ports:.*$`)
+var portsLinePattern = regexp.MustCompile(`(?m)^ports:.*$`)
 
-// withPorts returns the text of a topology.yaml with its "ports" key set, and everything else unchanged.
-func withPorts(text []byte, ports int) []byte {
+// withPortOffset returns the text of a topology.yaml with its "ports" key set, and everything else unchanged.
+func withPortOffset(text []byte, ports int) []byte {
 	line := fmt.Appendf(nil, "ports: %d   # added to every port on this machine", ports)
-	if portsLine.Match(text) {
-		return portsLine.ReplaceAll(text, line)
+	if portsLinePattern.Match(text) {
+		return portsLinePattern.ReplaceAll(text, line)
 	}
 	return fmt.Appendf(text, "\n%s\n", line)
 }

@@ -60,16 +60,16 @@ func (s *Stack) checkLeaders(ctx context.Context) error {
 	}
 	world := s.topo.World()
 	for _, w := range said {
-		if w.TopologyDigest != world.Digest || w.AssignmentVersion != said[0].AssignmentVersion || w.OwnersElected != (len(world.Voters()) > 2) || !maps.Equal(shardsByHome(w), world.ShardsByHome) {
+		if w.TopologyDigest != world.Digest || w.AssignmentVersion != said[0].AssignmentVersion || w.OwnersElected != (len(world.Voters()) > 2) || !maps.Equal(shardsByHomeRegion(w), world.ShardsByHome) {
 			return errors.New("the regions have not yet agreed on the owners of handles")
 		}
 	}
 	return nil
 }
 
-// shardsByHome returns, by region name, the range of handle (unique name) shards for which that region is the preferred
+// shardsByHomeRegion returns, by region name, the range of handle (unique name) shards for which that region is the preferred
 // leader.
-func shardsByHome(w region.WorldStatus) map[string]string {
+func shardsByHomeRegion(w region.WorldStatus) map[string]string {
 	homes := map[string]string{}
 	for _, h := range w.Homes {
 		homes[h.Home] = h.Shards

@@ -19,7 +19,7 @@ func AddRegion(root, name string) error {
 	if name == region.Witness {
 		return errors.New("nothing was written: that is the name of the witness: for one on this machine write witness: {} into topology.yaml, and run `pangea up`")
 	}
-	return changeRegions(root, 1, fmt.Sprintf("add %q to regions", name), func(text []byte) []byte {
+	return editTopologyRegions(root, 1, fmt.Sprintf("add %q to regions", name), func(text []byte) []byte {
 		if next, ok := setRegionRemoved(text, name, false); ok {
 			return next
 		}
@@ -30,7 +30,7 @@ func AddRegion(root, name string) error {
 // RemoveRegion marks a region as removed in the topology.yaml in root, with the same checks as AddRegion. The entry
 // remains in the file, so that the other regions keep their default ports.
 func RemoveRegion(root, name string) error {
-	return changeRegions(root, -1, fmt.Sprintf("write removed: true below the name of %q", name), func(text []byte) []byte {
+	return editTopologyRegions(root, -1, fmt.Sprintf("write removed: true below the name of %q", name), func(text []byte) []byte {
 		next, _ := setRegionRemoved(text, name, true)
 		return next
 	})
@@ -39,7 +39,7 @@ func RemoveRegion(root, name string) error {
 // ForceRemoveRegions marks permanently lost regions as removed in topology.yaml. It also increments the file's
 // "generation" setting, which lets the remaining regions form a quorum without them.
 func ForceRemoveRegions(root string, lost []string) error {
-	return changeRegions(root, -len(lost), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost), func(text []byte) []byte {
+	return editTopologyRegions(root, -len(lost), fmt.Sprintf("write removed: true below the names of %q, and raise generation", lost), func(text []byte) []byte {
 		for _, name := range lost {
 			text, _ = setRegionRemoved(text, name, true)
 		}
@@ -47,10 +47,10 @@ func ForceRemoveRegions(root string, lost []string) error {
 	})
 }
 
-// changeRegions edits the region list in topology.yaml with the given function. It writes nothing unless the number of
+// editTopologyRegions edits the region list in topology.yaml with the given function. It writes nothing unless the number of
 // regions changes by n and the remaining regions keep their addresses. The text todo appears in the error message, and
 // says how to make the edit by hand.
-func changeRegions(root string, n int, todo string, change func(text []byte) []byte) error {
+func editTopologyRegions(root string, n int, todo string, change func(text []byte) []byte) error {
 	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
 		return change(text)
 	}, func(before, after *topology.Topology) error {
@@ -67,22 +67,22 @@ func changeRegions(root string, n int, todo string, change func(text []byte) []b
 }
 
 var (
-	inlineRegionsLine = regexp.MustCompile(`(?m)^(regions:[ \t]*\[.*\})([ \t]*\][ \t]*(#.*)?\r?)$`)
-	regionsKeyLine    = regexp.MustCompile(`^regions:\s*(#.*)?$`)
-	topLevelKeyLine   = regexp.MustCompile(`^[^\s#-]`)
-	listItemPrefix    = regexp.MustCompile(`^(\s*- +)`)
-	nonCommentLine    = regexp.MustCompile(`^\s*[^\s#]`)
+	inlineRegionsPattern = regexp.MustCompile(`(?m)^(regions:[ \t]*\[.*\})([ \t]*\][ \t]*(#.*)?\r?)$`)
+	regionsKeyPattern    = regexp.MustCompile(`^regions:\s*(#.*)?$`)
+	topLevelKeyPattern   = regexp.MustCompile(`^[^\s#-]`)
+	listItemPrefix       = regexp.MustCompile(`^(\s*- +)`)
+	nonCommentLine       = regexp.MustCompile(`^\s*[^\s#]`)
 )
 
 // appendRegion adds a region to the end of the list in the text of a topology.yaml, in the style of the existing
 // entries. It inserts before any trailing comments, which belong to the next key.
 func appendRegion(text []byte, name string) []byte {
-	if at := inlineRegionsLine.FindSubmatchIndex(text); at != nil {
+	if at := inlineRegionsPattern.FindSubmatchIndex(text); at != nil {
 		return slices.Concat(text[:at[3]], fmt.Appendf(nil, ", {name: %s}", name), text[at[3]:])
 	}
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	end, bullet := 0, []byte(nil)
-	for i := 1 + slices.IndexFunc(lines, func(line []byte) bool { return regionsKeyLine.Match(line) }); i > 0 && i < len(lines) && !topLevelKeyLine.Match(lines[i]); i++ {
+	for i := 1 + slices.IndexFunc(lines, func(line []byte) bool { return regionsKeyPattern.Match(line) }); i > 0 && i < len(lines) && !topLevelKeyPattern.Match(lines[i]); i++ {
 		if bullet == nil {
 			bullet = listItemPrefix.Find(lines[i])
 		}

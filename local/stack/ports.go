@@ -15,9 +15,9 @@ import (
 
 // hasAddressConflict reports whether any of the given processes needs an address on which a different process is
 // listening. The map ours holds the pids of the stack's running processes, by name.
-func hasAddressConflict(ctx context.Context, parts []part, ours map[string]int) bool {
-	return slices.ContainsFunc(parts, func(p part) bool {
-		return slices.ContainsFunc(p.addresses, func(address string) bool {
+func hasAddressConflict(ctx context.Context, parts []processSpec, ours map[string]int) bool {
+	return slices.ContainsFunc(parts, func(p processSpec) bool {
+		return slices.ContainsFunc(p.listenAddresses, func(address string) bool {
 			holder := (*process.AddressInUseError)(nil)
 			return errors.As(process.CheckAddressFree(ctx, address), &holder) && holder.Pid != ours[p.name]
 		})
@@ -27,10 +27,10 @@ func hasAddressConflict(ctx context.Context, parts []part, ours map[string]int) 
 // checkPorts returns an error if any of the given processes needs an address that is in use outside the stack. The map
 // ours holds the stack's own pids. The error names only the first conflict and counts the rest, because a second stack
 // would conflict on every port.
-func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
+func checkPorts(ctx context.Context, parts []processSpec, ours map[string]int) error {
 	var taken []error
 	for _, p := range parts {
-		for _, address := range p.addresses {
+		for _, address := range p.listenAddresses {
 			err := process.CheckAddressFree(ctx, address)
 			if holder := (*process.AddressInUseError)(nil); errors.As(err, &holder) && slices.Contains(slices.Collect(maps.Values(ours)), holder.Pid) {
 				continue
@@ -58,7 +58,7 @@ func (s *Stack) EphemeralPortWarning() string {
 	}
 	var risky []int
 	for _, p := range slices.Concat(s.startupStages...) {
-		for _, address := range p.addresses {
+		for _, address := range p.listenAddresses {
 			_, text, _ := net.SplitHostPort(address)
 			if port, err := strconv.Atoi(text); err == nil && port >= first && port <= last {
 				risky = append(risky, port)

@@ -12,62 +12,62 @@ import (
 )
 
 const (
-	// maxLag is the replication lag, in seconds, above which a region is degraded. It matches the alert PangeaBehind.
-	maxLag = 10
-	// maxGarbageAge is the garbage collection delay, in seconds, above which a region is degraded. It matches the alert
+	// maxLagSeconds is the replication lag, in seconds, above which a region is degraded. It matches the alert PangeaBehind.
+	maxLagSeconds = 10
+	// maxGCDelaySeconds is the garbage collection delay, in seconds, above which a region is degraded. It matches the alert
 	// PangeaGarbageStays.
-	maxGarbageAge = 3600
+	maxGCDelaySeconds = 3600
 )
 
 // statusResponse holds the fields that Stack.Status needs from a region's /status, a router's /router/status or the
 // witness's /world.
 type statusResponse struct {
 	region.Status
-	CurrentRegion string     `json:"current"` // the region to which a router sends its clients
-	Upstreams     []upstream `json:"regions"`
+	CurrentUpstreamRegion string           `json:"current"` // the region to which a router sends its clients
+	Upstreams             []routerUpstream `json:"regions"`
 }
 
-// upstream is a router's view of the health of one region to which it can forward requests.
-type upstream struct {
+// routerUpstream is a router's view of the health of one region to which it can forward requests.
+type routerUpstream struct {
 	Region, Address, Reason string
-	Failures                int `json:"consecutive_failures"`
+	ConsecutiveFailures     int `json:"consecutive_failures"`
 }
 
 // statusResponses maps process names to their status responses. The value is nil for a process that did not respond.
 type statusResponses map[string]*statusResponse
 
-// problems collects the conditions of one process that need an operator's attention.
-type problems []region.Problem
+// problemList collects the conditions of one process that need an operator's attention.
+type problemList []region.Problem
 
-func (p *problems) add(kind, remedy, format string, args ...any) {
+func (p *problemList) add(kind, remedy, format string, args ...any) {
 	*p = append(*p, region.Problem{Kind: kind, Detail: fmt.Sprintf(format, args...), Remedy: remedy})
 }
 
 // setProblems stores the given problems in the status and appends them to its StateReason. A ready process with any
 // problem becomes degraded.
-func (p *PartStatus) setProblems(found problems) {
+func (p *ProcessStatus) setProblems(found problemList) {
 	p.Problems = found
 	var reasons []string
-	if p.Reason != "" {
-		reasons = append(reasons, p.Reason)
+	if p.StateReason != "" {
+		reasons = append(reasons, p.StateReason)
 	}
 	for _, problem := range found {
-		if detail := strings.TrimSuffix(problem.Detail, "."); !strings.Contains(p.Reason, detail) {
+		if detail := strings.TrimSuffix(problem.Detail, "."); !strings.Contains(p.StateReason, detail) {
 			reasons = append(reasons, detail)
 		}
 	}
-	p.Reason = strings.Join(reasons, "; ")
+	p.StateReason = strings.Join(reasons, "; ")
 	if len(found) > 0 && p.State == StateReady {
 		p.State = StateDegraded
 	}
 }
 
-// ownProblems returns the problems that the process reports itself, plus one for each garbage collection job that is
+// selfReportedProblems returns the problems that the process reports itself, plus one for each garbage collection job that is
 // far behind.
-func (p *statusResponse) ownProblems() problems {
-	found := problems(p.Problems)
+func (p *statusResponse) selfReportedProblems() problemList {
+	found := problemList(p.Problems)
 	for _, job := range p.GC {
-		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // the job erasures_aging is exempt, because a delay of a day is normal for it
+		if job.OldestSeconds > maxGCDelaySeconds && job.Name != "erasures_aging" { // the job erasures_aging is exempt, because a delay of a day is normal for it
 			found.add("gc-behind", "Bring back what garbage collection waits for: see PangeaGarbageStays in the runbook.",
 				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
 		}
@@ -77,9 +77,9 @@ func (p *statusResponse) ownProblems() problems {
 
 // networkProblems returns the cross-region problems in the status response of one region or router: unreachable peers,
 // replication lag, and handles (unique names) that cannot be claimed.
-func (all statusResponses) networkProblems(topo *topology.Topology, p *statusResponse) (found problems) {
+func (all statusResponses) networkProblems(topo *topology.Topology, p *statusResponse) (found problemList) {
 	for _, u := range p.Upstreams {
-		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.Failures > 0 {
+		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.ConsecutiveFailures > 0 {
 			found.add("unreachable", firewallRemedy(u.Address), "cannot use %s at %s, although that region is ready: it %s", u.Region, u.Address, u.Reason)
 		}
 	}
@@ -87,10 +87,10 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 		return found
 	}
 	for _, peer := range p.Peers {
-		found.addPeer(topo, peer, all["region-"+peer.Region] != nil)
+		found.addPeerProblem(topo, peer, all["region-"+peer.Region] != nil)
 	}
 	for _, log := range slices.Sorted(maps.Keys(p.Lag)) {
-		if lag := p.Lag[log].Seconds; lag > maxLag {
+		if lag := p.Lag[log].Seconds; lag > maxLagSeconds {
 			found.add("lag", "If the lag does not shrink once all regions are reachable, see PangeaBehind in the runbook.", "is %.0f s behind %s", lag, log)
 		}
 	}
@@ -100,9 +100,9 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 	return found
 }
 
-// addPeer adds a problem if a region reports its peer as unreachable, deregistered or not ready. The parameter responds
+// addPeerProblem adds a problem if a region reports its peer as unreachable, deregistered or not ready. The parameter responds
 // says whether this program could reach the peer; if so, an unreachable peer suggests a firewall.
-func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, responds bool) {
+func (p *problemList) addPeerProblem(topo *topology.Topology, peer region.PeerStatus, responds bool) {
 	r, _ := topo.Region(peer.Region)
 	stream := r.NATS
 	if cluster, ok := topo.Cluster(peer.Region); ok {

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// aliases lists the names of the symlinks to pangea, which selects its command by the name it is invoked as.
-var aliases = []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
+// executableAliases lists the names of the symlinks to pangea, which selects its command by the name it is invoked as.
+var executableAliases = []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
 
 // installExecutable puts the running executable and its aliases into .pangea/bin, from where the stack's processes are
 // started. It does nothing unless the executable is pangea, because tests put their own build there.
@@ -31,7 +31,7 @@ func (s *Stack) installExecutable() error {
 	if err == nil && !sameExecutable(self, s.Executable()) {
 		err = replaceAtomically(s.Executable(), func(next string) error { return linkOrCopy(self, next) })
 	}
-	for _, name := range aliases {
+	for _, name := range executableAliases {
 		if err == nil && !sameExecutable(self, s.statePath("bin", name)) {
 			err = replaceAtomically(s.statePath("bin", name), func(next string) error { return os.Symlink("pangea", next) })
 		}
@@ -74,23 +74,23 @@ func linkOrCopy(program, file string) error {
 // Executable returns the path of the pangea executable in .pangea/bin.
 func (s *Stack) Executable() string { return s.statePath("bin", "pangea") }
 
-// Program returns a command that runs the named executable of .pangea/bin in the stack's root, without the user's PG*
+// ProgramCommand returns a command that runs the named executable of .pangea/bin in the stack's root, without the user's PG*
 // variables.
-func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.Cmd, error) {
+func (s *Stack) ProgramCommand(_ context.Context, name string, args ...string) (*exec.Cmd, error) {
 	program := s.statePath("bin", name)
 	if _, err := os.Stat(program); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("there is no %s: `pangea up` makes it", filepath.Join(".pangea", "bin", name))
 	}
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Env = s.root, s.withRuntimeDefaults(postgres.EnvWithoutPGVars())
+	cmd.Dir, cmd.Env = s.rootDir, s.withGoRuntimeDefaults(postgres.EnvWithoutPGVars())
 	return cmd, nil
 }
 
-// withRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and
+// withGoRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and
 // fewer garbage collections. Values already in env take precedence.
-func (s *Stack) withRuntimeDefaults(env []string) []string {
+func (s *Stack) withGoRuntimeDefaults(env []string) []string {
 	defaults := []string{"GOGC=300"}
-	if !s.AllProcessors {
+	if !s.UseAllCPUs {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}
 	return append(defaults, env...) // exec.Cmd uses the last value of a duplicate variable

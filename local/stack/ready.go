@@ -28,7 +28,7 @@ func httpProbe(url string) func(context.Context) error {
 }
 
 // probeOnce runs the readiness check of p once, with a timeout.
-func probeOnce(ctx context.Context, p part) error {
+func probeOnce(ctx context.Context, p processSpec) error {
 	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
 	return p.checkReady(ctx)
@@ -36,7 +36,7 @@ func probeOnce(ctx context.Context, p part) error {
 
 // waitReady waits until the process p is ready, and fails if it exits. logOffset is the size of its log file before it
 // started.
-func (s *Stack) waitReady(ctx context.Context, p part, logOffset int64, note func(string)) error {
+func (s *Stack) waitReady(ctx context.Context, p processSpec, logOffset int64, note func(string)) error {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	var reason error
@@ -66,7 +66,7 @@ func (s *Stack) waitReady(ctx context.Context, p part, logOffset int64, note fun
 
 // startupCrashError returns the error for a process that exited during startup. It quotes the last log line written
 // after logOffset.
-func (s *Stack) startupCrashError(p part, logOffset int64) error {
+func (s *Stack) startupCrashError(p processSpec, logOffset int64) error {
 	file, why := s.LogFile(p.name), "it logged nothing"
 	if fileSize(file) > logOffset {
 		last, _ := exec.Command("tail", "-n", "1", file).Output() // best effort: the line only adds detail to the error

@@ -19,15 +19,15 @@ import (
 // reloadTimeout bounds how long a running process may take to apply a changed topology.yaml.
 const reloadTimeout = 30 * time.Second
 
-// reloadPart makes the running process p apply the current topology.yaml. previous holds its old reloadable settings.
-func (s *Stack) reloadPart(ctx context.Context, p part, previous map[string]string, report ProgressFunc) error {
+// reloadProcess makes the running process p apply the current topology.yaml. previous holds its old reloadable settings.
+func (s *Stack) reloadProcess(ctx context.Context, p processSpec, previous map[string]string, report ProgressFunc) error {
 	report(p.name, "applying the changed topology.yaml")
 	ctx, cancel := context.WithTimeout(ctx, reloadTimeout)
 	defer cancel()
 	if err := p.reload(ctx, previous); err != nil {
 		return fmt.Errorf("%s has not applied the changed topology.yaml; its log is %s: %w", p.name, s.LogFile(p.name), err)
 	}
-	report(p.name, Ready)
+	report(p.name, ProgressReady)
 	return s.saveSettings(p)
 }
 
@@ -46,7 +46,7 @@ func sighupReloader[Page any](s *Stack, part, address, path string, applied func
 	}
 }
 
-func (s *Stack) voterReloader(part, address string) func(context.Context, map[string]string) error {
+func (s *Stack) regionOrWitnessReloader(part, address string) func(context.Context, map[string]string) error {
 	return sighupReloader(s, part, address, "/world", func(w region.WorldStatus) bool { return w.TopologyDigest == s.topo.World().Digest })
 }
 

@@ -14,9 +14,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Save makes a point-in-time copy of a region's database and stream, replacing any earlier copy. It suspends the
+// SaveDisks makes a point-in-time copy of a region's database and stream, replacing any earlier copy. It suspends the
 // region's processes while it copies. The copy survives Destroy.
-func (s *Stack) Save(ctx context.Context, region string) error {
+func (s *Stack) SaveDisks(ctx context.Context, region string) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
@@ -36,7 +36,7 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	}
 	err = process.WhilePaused(ctx, []string{s.pidFile("region-" + region), s.pidFile("postgres-" + region)}, func() error {
 		return errors.Join(
-			copyTree(ctx, s.cluster(r, postgres.Binaries{}).Dir(), filepath.Join(next, "database")),
+			copyTree(ctx, s.postgresCluster(r, postgres.Binaries{}).Dir(), filepath.Join(next, "database")),
 			copyTree(ctx, s.statePath(region), filepath.Join(next, "stream")))
 	})
 	if err != nil {
@@ -46,26 +46,26 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	return errors.Join(os.RemoveAll(saved), os.Rename(next, saved))
 }
 
-// Restore restarts a region's Postgres on the copy made by SaveDisks, while the region keeps running. If machine is
+// RestoreDisks restarts a region's Postgres on the copy made by SaveDisks, while the region keeps running. If machine is
 // true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region. It does
 // not wait for readiness.
-func (s *Stack) Restore(ctx context.Context, region string, machine bool) error {
+func (s *Stack) RestoreDisks(ctx context.Context, region string, machine bool) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
 	}
-	if err := s.checkSaved(region); err != nil {
+	if err := s.checkSavedCopyExists(region); err != nil {
 		return err
 	}
 	if !machine {
-		return s.restartAround(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
+		return s.killRunAndRestart(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
 	}
-	return s.restartAround(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
+	return s.killRunAndRestart(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
 		return errors.Join(s.restoreDatabase(ctx, r), s.restoreStream(ctx, region))
 	})
 }
 
-func (s *Stack) checkSaved(region string) error {
+func (s *Stack) checkSavedCopyExists(region string) error {
 	if _, err := os.Stat(s.statePath("saved", region)); err != nil {
 		return fmt.Errorf("there is no copy of the disks of %s: `pangea chaos save %s` makes one", region, region)
 	}
@@ -75,7 +75,7 @@ func (s *Stack) checkSaved(region string) error {
 // restoreDatabase replaces the data directory with the saved copy. It deletes the current data only after copying
 // succeeds.
 func (s *Stack) restoreDatabase(ctx context.Context, r topology.Region) error {
-	cluster := s.cluster(r, postgres.Binaries{})
+	cluster := s.postgresCluster(r, postgres.Binaries{})
 	next := cluster.Dir() + ".next"
 	if err := errors.Join(os.RemoveAll(next), copyTree(ctx, s.statePath("saved", r.Name, "database"), next)); err != nil {
 		return err
@@ -100,9 +100,9 @@ func copyTree(ctx context.Context, from, to string) error {
 	return process.Run(exec.CommandContext(ctx, "cp", "-a", from, to))
 }
 
-// restartAround kills the named processes, calls do, and restarts them even if do fails.
-func (s *Stack) restartAround(ctx context.Context, names []string, do func() error) error {
-	return s.whileKilled(ctx, names, func() error {
+// killRunAndRestart kills the named processes, calls do, and restarts them even if do fails.
+func (s *Stack) killRunAndRestart(ctx context.Context, names []string, do func() error) error {
+	return s.withProcessesKilled(ctx, names, func() error {
 		failed := []error{do()}
 		for _, p := range slices.Concat(s.startupStages...) {
 			if slices.Contains(names, p.name) {

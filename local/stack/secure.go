@@ -18,8 +18,8 @@ import (
 const localTrustDir = ".pangea"
 
 var (
-	trustLine    = regexp.MustCompile(`(?m)^trust:.*\n?`)
-	insecureLine = regexp.MustCompile(`(?m)^insecure:.*\n?`)
+	trustLinePattern    = regexp.MustCompile(`(?m)^trust:.*\n?`)
+	insecureLinePattern = regexp.MustCompile(`(?m)^insecure:.*\n?`)
 )
 
 // EnableTLS edits the topology.yaml in root to require TLS and credentials. It keeps an already configured trust
@@ -27,24 +27,24 @@ var (
 func EnableTLS(root string) error {
 	return rewriteTopology(root, func(text []byte, world *topology.Topology) []byte {
 		if world.Insecure {
-			text = insecureLine.ReplaceAll(text, nil)
+			text = insecureLinePattern.ReplaceAll(text, nil)
 		}
 		if world.TrustPath != "" {
 			return text
 		}
-		if text = trustLine.ReplaceAll(text, nil); !bytes.HasSuffix(text, []byte("\n")) {
+		if text = trustLinePattern.ReplaceAll(text, nil); !bytes.HasSuffix(text, []byte("\n")) {
 			text = append(text, lineEnding(text)...)
 		}
 		return fmt.Appendf(text, "trust: %s   # certificates and tokens; pangea clean takes this line out%s", localTrustDir, lineEnding(text))
 	})
 }
 
-// removeTrustKey removes the "trust" key from topology.yaml if its value is localTrustDir.
-func (s *Stack) removeTrustKey() error {
+// removeTrustSetting removes the "trust" key from topology.yaml if its value is localTrustDir.
+func (s *Stack) removeTrustSetting() error {
 	if s.topo.TrustPath != localTrustDir {
 		return nil
 	}
-	return rewriteTopology(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
+	return rewriteTopology(s.rootDir, func(text []byte, _ *topology.Topology) []byte { return trustLinePattern.ReplaceAll(text, nil) })
 }
 
 // rewriteTopology edits the topology.yaml in root with the given function. It writes nothing if the result is invalid,
@@ -96,14 +96,14 @@ func fileMissing(file string) bool {
 
 // tlsSettings holds the settings of topology.yaml that control TLS.
 type tlsSettings struct {
-	Trust    string `yaml:"trust"`
+	TrustDir string `yaml:"trust"`
 	Insecure bool   `yaml:"insecure"`
 }
 
-// rejects reports whether a process with these settings would refuse connections from a peer with the given settings.
+// rejectsConnectionsFrom reports whether a process with these settings would refuse connections from a peer with the given settings.
 // That happens if the process requires TLS and the peer has none.
-func (a tlsSettings) rejects(b tlsSettings) bool {
-	return a.Trust != "" && !a.Insecure && b.Trust == ""
+func (a tlsSettings) rejectsConnectionsFrom(b tlsSettings) bool {
+	return a.TrustDir != "" && !a.Insecure && b.TrustDir == ""
 }
 
 // withTLSSettings adds the topology's TLS settings to the settings whose change restarts a process. Without TLS it

@@ -13,23 +13,23 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// settings is the subset of topology.yaml that one process depends on.
-type settings struct {
-	static     any               // settings whose change requires a restart
-	reloadable map[string]string // settings that the running process can reload; nil if it cannot reload
+// processSettings is the subset of topology.yaml that one process depends on.
+type processSettings struct {
+	restartOnly any               // settings whose change requires a restart
+	reloadable  map[string]string // settings that the running process can reload; nil if it cannot reload
 }
 
 // settingsSeparator divides a process's settings file into the settings that require a restart and those that can be
 // reloaded. Older builds, which cannot reload, do not write it.
 const settingsSeparator = "---\n"
 
-func (s settings) staticText() (string, error) {
-	text, err := yaml.Marshal(s.static)
+func (s processSettings) restartOnlyYAML() (string, error) {
+	text, err := yaml.Marshal(s.restartOnly)
 	return string(text), err
 }
 
-func (s settings) text() (string, error) {
-	fixed, err := s.staticText()
+func (s processSettings) encodeYAML() (string, error) {
+	fixed, err := s.restartOnlyYAML()
 	if err != nil || s.reloadable == nil {
 		return fixed, err
 	}
@@ -38,8 +38,8 @@ func (s settings) text() (string, error) {
 }
 
 // regionSettings returns the settings that the process of region r depends on.
-func regionSettings(r topology.Region, world topology.Topology) settings {
-	return settings{world.StartupSettings(r.Name), asSingleSetting(peerSettings(world))}
+func regionSettings(r topology.Region, world topology.Topology) processSettings {
+	return processSettings{world.StartupSettings(r.Name), topologyAsReloadableSetting(peerSettings(world))}
 }
 
 // peerSettings returns the subset of the topology that a region or witness needs to work with its peers.
@@ -54,17 +54,17 @@ func peerSettings(world topology.Topology) topology.Topology {
 }
 
 // routerSettings returns the settings that the router of region r depends on.
-func routerSettings(r topology.Region, world topology.Topology) settings {
+func routerSettings(r topology.Region, world topology.Topology) processSettings {
 	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins, PinsToRemove: world.PinsToRemove}
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}
-	return settings{withTLSSettings(r.WithListenAddresses().Router, &world), asSingleSetting(needed)}
+	return processSettings{withTLSSettings(r.WithListenAddresses().Router, &world), topologyAsReloadableSetting(needed)}
 }
 
-// asSingleSetting returns a settings map whose only entry is the topology in YAML. It suits processes that reload their
+// topologyAsReloadableSetting returns a settings map whose only entry is the topology in YAML. It suits processes that reload their
 // whole configuration at once.
-func asSingleSetting(world topology.Topology) map[string]string {
+func topologyAsReloadableSetting(world topology.Topology) map[string]string {
 	text, err := yaml.Marshal(world)
 	if err != nil {
 		panic(err) // a topology parsed from YAML can always be encoded
@@ -74,13 +74,13 @@ func asSingleSetting(world topology.Topology) map[string]string {
 
 // settingsChange describes how topology.yaml differs from the settings that a running process uses.
 type settingsChange struct {
-	needsRestart    bool
-	incompatibleTLS bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
-	needsReload     bool              // the process can apply the change without a restart
-	previous        map[string]string // the reloadable settings before the change
+	needsRestart     bool
+	incompatibleTLS  bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
+	needsReload      bool              // the process can apply the change without a restart
+	previousSettings map[string]string // the reloadable settings before the change
 }
 
-func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
+func (s *Stack) diffSettings(p processSpec) (c settingsChange, err error) {
 	then, err := os.ReadFile(s.settingsFile(p.name))
 	if errors.Is(err, os.ErrNotExist) { // an older build, which wrote no settings file, started the process
 		return settingsChange{needsRestart: isNewerFile(s.topologyFile(), s.pidFile(p.name))}, nil
@@ -88,19 +88,19 @@ func (s *Stack) diffSettings(p part) (c settingsChange, err error) {
 	if err != nil {
 		return c, fmt.Errorf("read what %s was started with: %w", p.name, err)
 	}
-	now, err := p.settings.text()
+	now, err := p.settings.encodeYAML()
 	if err != nil || now == string(then) {
 		return c, err
 	}
 	fixed, reloadable, canReload := strings.Cut(string(then), settingsSeparator)
-	if same, _ := p.settings.staticText(); !canReload || fixed != same {
+	if same, _ := p.settings.restartOnlyYAML(); !canReload || fixed != same {
 		var previous tlsSettings
 		_ = yaml.Unmarshal([]byte(fixed), &previous) // ignore the error: settings that are not a YAML mapping do not configure TLS
-		now := tlsSettings{Trust: s.topo.TrustPath, Insecure: s.topo.Insecure}
-		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejects(now) || now.rejects(previous))}, nil
+		now := tlsSettings{TrustDir: s.topo.TrustPath, Insecure: s.topo.Insecure}
+		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejectsConnectionsFrom(now) || now.rejectsConnectionsFrom(previous))}, nil
 	}
 	c.needsReload = true
-	return c, yaml.Unmarshal([]byte(reloadable), &c.previous)
+	return c, yaml.Unmarshal([]byte(reloadable), &c.previousSettings)
 }
 
 func isNewerFile(a, b string) bool {
@@ -110,8 +110,8 @@ func isNewerFile(a, b string) bool {
 }
 
 // saveSettings records the settings with which a process was started or reloaded, for diffSettings to compare later.
-func (s *Stack) saveSettings(p part) error {
-	text, err := p.settings.text()
+func (s *Stack) saveSettings(p processSpec) error {
+	text, err := p.settings.encodeYAML()
 	if err != nil {
 		return err
 	}
@@ -122,18 +122,18 @@ const settingsSuffix = ".settings"
 
 func (s *Stack) settingsFile(part string) string { return s.statePath("run", part+settingsSuffix) }
 
-// stopOutdated stops the named processes, which were changed in or removed from topology.yaml, and reports the reason.
-func (s *Stack) stopOutdated(ctx context.Context, names []string, report ProgressFunc) error {
+// stopOutdatedProcesses stops the named processes, which were changed in or removed from topology.yaml, and reports the reason.
+func (s *Stack) stopOutdatedProcesses(ctx context.Context, names []string, report ProgressFunc) error {
 	for _, name := range names {
 		switch {
-		case !slices.Contains(s.PartNames(), name):
+		case !slices.Contains(s.ProcessNames(), name):
 			report(name, "stopping: no longer in topology.yaml; its data is kept")
 		case name == "toxiproxy":
 			report(name, "restarting: topology.yaml has changed; link faults of chaos end")
 		default:
 			report(name, "restarting: topology.yaml has changed, or an older build started it")
 		}
-		if err := s.stopPart(ctx, name, discardProgress); err != nil {
+		if err := s.stopProcess(ctx, name, discardProgress); err != nil {
 			return err
 		}
 	}

@@ -27,7 +27,7 @@ import (
 func TestUpFollowsTheTopology(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	ask(t, http.MethodPost, "http://"+s.Topology().Regions[0].Router+"/counter/kept/incr")
 
 	eu := s.Topology().Regions[1]
@@ -126,7 +126,7 @@ func served(t *testing.T, url string) string {
 func TestUpRestartsOneRegionAfterTheOther(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	edit(t, root, "conflicts: 1000000", "conflicts: 999999")
 	regions := s.Topology().Regions
 	ctx, stop := context.WithCancel(t.Context())
@@ -158,14 +158,14 @@ func TestUpRestartsOneRegionAfterTheOther(t *testing.T) {
 func TestDownEndsWhatTheTopologyHasNoMore(t *testing.T) {
 	root := newBuiltRoot(t)
 	former := openStack(t, root)
-	up(t, former, former.PartNames())
+	up(t, former, former.ProcessNames())
 	if err := os.WriteFile(filepath.Join(root, "topology.yaml"), []byte("regions: [{name: other}]\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if err := openStack(t, root).Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range former.PartNames() {
+	for _, part := range former.ProcessNames() {
 		if former.Alive(part) {
 			t.Errorf("%s runs", part)
 		}

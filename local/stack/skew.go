@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// Skew overrides the configured offset of a region's clock until ResetClockSkew or Down is called. The offset applies
+// SkewClock overrides the configured offset of a region's clock until ResetClockSkew or Down is called. The offset applies
 // to a running region, and survives restarts.
-func (s *Stack) Skew(region string, by time.Duration) error {
+func (s *Stack) SkewClock(region string, by time.Duration) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
 	}
-	file := s.skewFile(region)
+	file := s.clockSkewFile(region)
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return fmt.Errorf("skew the clock of %s: %w", region, err)
 	}
@@ -24,14 +24,14 @@ func (s *Stack) Skew(region string, by time.Duration) error {
 	})
 }
 
-// Unskew restores the clock offset that topology.yaml configures for region.
-func (s *Stack) Unskew(region string) error {
-	if err := os.Remove(s.skewFile(region)); err != nil && !errors.Is(err, os.ErrNotExist) {
+// ResetClockSkew restores the clock offset that topology.yaml configures for region.
+func (s *Stack) ResetClockSkew(region string) error {
+	if err := os.Remove(s.clockSkewFile(region)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("end the skew of %s: %w", region, err)
 	}
 	return nil
 }
 
-// skewFile returns the file that holds a region's clock offset. It is outside the region's data directory, so that it
+// clockSkewFile returns the file that holds a region's clock offset. It is outside the region's data directory, so that it
 // survives Destroy.
-func (s *Stack) skewFile(region string) string { return s.statePath("clock", region) }
+func (s *Stack) clockSkewFile(region string) string { return s.statePath("clock", region) }

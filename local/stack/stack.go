@@ -20,18 +20,18 @@ import (
 // Stack controls the local processes described by the topology.yaml in one directory. All state is on disk and in the
 // processes, so several programs can open a Stack for the same directory.
 type Stack struct {
-	root          string
+	rootDir       string
 	topologyText  []byte // the content of topology.yaml when the stack was opened
 	topo          *topology.Topology
-	startupStages [][]part // groups of processes, in starting order
+	startupStages [][]processSpec // groups of processes, in starting order
 
 	// PostgresTemplateDir is a data directory, created on first use, from which StartTemporaryStack copies its
 	// databases. UseTmpfsDisks makes StartTemporaryStack put each database on its own small tmpfs, which FillDisk can
 	// fill.
-	Template   string
-	SmallDisks bool
-	// AllProcessors lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
-	AllProcessors bool
+	PostgresTemplateDir string
+	UseTmpfsDisks       bool
+	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
+	UseAllCPUs bool
 
 	installMu sync.Mutex // serializes the search for Postgres, which may install it
 }
@@ -42,7 +42,7 @@ func Open(root string) (*Stack, error) {
 	if err != nil {
 		return nil, fmt.Errorf("path of %s: %w", root, err)
 	}
-	s := &Stack{root: root}
+	s := &Stack{rootDir: root}
 	if s.topologyText, err = os.ReadFile(s.topologyFile()); errors.Is(err, os.ErrNotExist) {
 		return nil, fmt.Errorf("%w: `pangea up` writes one, and starts what it describes", err)
 	}
@@ -56,46 +56,46 @@ func Open(root string) (*Stack, error) {
 	return s, nil
 }
 
-// reopen returns a Stack for the current content of topology.yaml. It must be called before starting a process, because
+// withCurrentTopology returns a Stack for the current content of topology.yaml. It must be called before starting a process, because
 // the process reads the file itself.
-func (s *Stack) reopen() (*Stack, error) {
-	now, err := Open(s.root)
+func (s *Stack) withCurrentTopology() (*Stack, error) {
+	now, err := Open(s.rootDir)
 	if err != nil {
 		return nil, err
 	}
 	if bytes.Equal(now.topologyText, s.topologyText) {
 		return s, nil
 	}
-	now.Template, now.SmallDisks, now.AllProcessors = s.Template, s.SmallDisks, s.AllProcessors
+	now.PostgresTemplateDir, now.UseTmpfsDisks, now.UseAllCPUs = s.PostgresTemplateDir, s.UseTmpfsDisks, s.UseAllCPUs
 	return now, nil
 }
 
 func (s *Stack) Topology() *topology.Topology { return s.topo }
 
-// PartNames returns the names of the stack's processes, in starting order.
-func (s *Stack) PartNames() []string { return names(slices.Concat(s.startupStages...)) }
+// ProcessNames returns the names of the stack's processes, in starting order.
+func (s *Stack) ProcessNames() []string { return processNames(slices.Concat(s.startupStages...)) }
 
-func names(parts []part) (names []string) {
+func processNames(parts []processSpec) (names []string) {
 	for _, p := range parts {
 		names = append(names, p.name)
 	}
 	return names
 }
 
-// SelectParts expands names to process names. A region's name selects that region's processes; "all" or an empty list
+// SelectProcesses expands names to process names. A region's name selects that region's processes; "all" or an empty list
 // selects every process.
-func (s *Stack) SelectParts(names []string) ([]string, error) {
+func (s *Stack) SelectProcesses(names []string) ([]string, error) {
 	if len(names) == 0 || slices.Contains(names, "all") {
-		return s.PartNames(), nil
+		return s.ProcessNames(), nil
 	}
 	var parts []string
 	for _, name := range names {
 		if slices.Contains(s.topo.RegionNames(), name) {
-			ofRegion := slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+name) })
+			ofRegion := slices.DeleteFunc(s.ProcessNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+name) })
 			parts = append(parts, ofRegion...)
 			continue
 		}
-		if _, err := s.findPart(name); err != nil {
+		if _, err := s.findProcess(name); err != nil {
 			return nil, fmt.Errorf("%w; a region stands for all of its own", err)
 		}
 		parts = append(parts, name)
@@ -108,7 +108,7 @@ func (s *Stack) LogFile(part string) string { return s.statePath("log", part+".l
 
 // Kill sends SIGKILL to the named process and its children. Killing a dead process is not an error.
 func (s *Stack) Kill(name string) error {
-	if _, err := s.findPart(name); err != nil {
+	if _, err := s.findProcess(name); err != nil {
 		return err
 	}
 	return s.kill(name)
@@ -126,7 +126,7 @@ func (s *Stack) kill(name string) error {
 // Pause suspends the named process and its children with SIGSTOP, until Start is called. Connections stay open but get
 // no response. Pause is idempotent, and fails for a dead process.
 func (s *Stack) Pause(ctx context.Context, name string) error {
-	if _, err := s.findPart(name); err != nil {
+	if _, err := s.findProcess(name); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, stopTimeout)
@@ -150,11 +150,11 @@ func (s *Stack) DSN(region string) (string, error) {
 	if r.HasExternalDatabase() {
 		return r.DSN(), nil
 	}
-	return s.cluster(r, postgres.Binaries{}).DSN(postgres.User), nil
+	return s.postgresCluster(r, postgres.Binaries{}).DSN(postgres.User), nil
 }
 
-// Database opens a region's database, over its unix socket unless it is external. It does not connect yet.
-func (s *Stack) Database(region string) (*sql.DB, error) {
+// OpenDatabase opens a region's database, over its unix socket unless it is external. It does not connect yet.
+func (s *Stack) OpenDatabase(region string) (*sql.DB, error) {
 	r, err := s.topo.Region(region)
 	if err != nil {
 		return nil, err
@@ -162,21 +162,21 @@ func (s *Stack) Database(region string) (*sql.DB, error) {
 	if r.HasExternalDatabase() {
 		return sql.Open("postgres", r.DSN()) // package postgres registers the driver
 	}
-	return s.cluster(r, postgres.Binaries{}).Open()
+	return s.postgresCluster(r, postgres.Binaries{}).Open()
 }
 
-func (s *Stack) findPart(name string) (part, error) {
+func (s *Stack) findProcess(name string) (processSpec, error) {
 	for _, p := range slices.Concat(s.startupStages...) {
 		if p.name == name {
 			return p, nil
 		}
 	}
-	return part{}, fmt.Errorf("no part %q: the parts are %s", name, strings.Join(s.PartNames(), ", "))
+	return processSpec{}, fmt.Errorf("no part %q: the parts are %s", name, strings.Join(s.ProcessNames(), ", "))
 }
 
 // statePath joins elem to the stack's state directory, .pangea.
 func (s *Stack) statePath(elem ...string) string {
-	return filepath.Join(append([]string{s.root, ".pangea"}, elem...)...)
+	return filepath.Join(append([]string{s.rootDir, ".pangea"}, elem...)...)
 }
 
 func (s *Stack) pidFile(part string) string { return s.statePath("run", part+".pid") }

@@ -25,7 +25,7 @@ import (
 // back the one that it is asked for.
 func TestUpBringsBackWhatDied(t *testing.T) {
 	s := openStack(t, newBuiltRoot(t))
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	up(t, s, nil)
 
 	counter := "http://" + s.Topology().Regions[1].Router + "/counter/kept"
@@ -105,7 +105,7 @@ func launchHoldsNobodyUp(t *testing.T, s *stack.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()
 	for _, part := range words("region-eu router-eu") {
-		if err := s.Launch(ctx, part); err != nil || !s.Alive(part) {
+		if err := s.StartWithoutWaiting(ctx, part); err != nil || !s.Alive(part) {
 			t.Fatalf("launch of %s: %v, want it alive", part, err)
 		}
 	}
@@ -117,7 +117,7 @@ func launchHoldsNobodyUp(t *testing.T, s *stack.Stack) {
 func allReady(t *testing.T, s *stack.Stack) {
 	t.Helper()
 	regiontest.Eventually(t, 10*time.Second, func() string {
-		if got := names(t, s, stack.StateReady); !slices.Equal(got, s.PartNames()) {
+		if got := names(t, s, stack.StateReady); !slices.Equal(got, s.ProcessNames()) {
 			return fmt.Sprintf("ready are %v, want all", got)
 		}
 		return ""
@@ -129,7 +129,7 @@ func allReady(t *testing.T, s *stack.Stack) {
 func TestDestroyTakesTheData(t *testing.T) {
 	root := newBuiltRoot(t)
 	s := openStack(t, root)
-	up(t, s, s.PartNames())
+	up(t, s, s.ProcessNames())
 	us, eu := s.Topology().Regions[0], s.Topology().Regions[1]
 	ask(t, http.MethodPost, "http://"+us.HTTP+"/counter/kept/incr", "X-Ack", "peer")
 	ask(t, http.MethodPost, "http://"+eu.HTTP+"/counter/kept/incr", "X-Ack", "peer")
@@ -175,7 +175,7 @@ func TestUpNamesWhoHoldsAPort(t *testing.T) {
 	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Fatalf("got %v, want %q", err, want)
 	}
-	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.PartNames()) {
+	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.ProcessNames()) {
 		t.Fatalf("down are %v, want all", got)
 	}
 }
@@ -216,7 +216,7 @@ func TestUpsDoNotRace(t *testing.T) {
 	if x.err != nil || y.err != nil {
 		t.Fatal(x.err, y.err)
 	}
-	if len(x.started)+len(y.started) != len(a.PartNames()) {
+	if len(x.started)+len(y.started) != len(a.ProcessNames()) {
 		t.Fatalf("one started %v and the other %v, want each part once", x.started, y.started)
 	}
 }
@@ -252,7 +252,7 @@ func names(t *testing.T, s *stack.Stack, in stack.State) []string {
 		if p.State == in {
 			names = append(names, p.Name)
 		} else {
-			t.Logf("%s is %s: %s", p.Name, p.State, p.Reason)
+			t.Logf("%s is %s: %s", p.Name, p.State, p.StateReason)
 		}
 	}
 	return names

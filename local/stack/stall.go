@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stall blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
-func (s *Stack) Stall(ctx context.Context, region string, mode chaos.StallMode) error {
+// StallCommits blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
+func (s *Stack) StallCommits(ctx context.Context, region string, mode chaos.StallMode) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
@@ -45,7 +45,7 @@ func (s *Stack) regionWithLocalDatabase(region string) (topology.Region, error) 
 // overridePostgresSettings applies settings to a region's running Postgres; an empty string removes earlier overrides.
 // SIGHUP would kill a server that is still starting, so new overrides require the server to be ready.
 func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region, settings string) error {
-	cluster := s.cluster(r, postgres.Binaries{})
+	cluster := s.postgresCluster(r, postgres.Binaries{})
 	if settings == "" && !cluster.HasOverrides() {
 		return nil
 	}
@@ -65,7 +65,7 @@ func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region,
 func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	db, err := s.Database(region)
+	db, err := s.OpenDatabase(region)
 	if err != nil {
 		return err
 	}
@@ -87,9 +87,9 @@ func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
 	return process.PausePids(ctx, pid)
 }
 
-// Unstall undoes StallCommits, whether or not the region is running. It does not resume a Postgres server suspended by
+// ResumeCommits undoes StallCommits, whether or not the region is running. It does not resume a Postgres server suspended by
 // Pause.
-func (s *Stack) Unstall(ctx context.Context, region string) error {
+func (s *Stack) ResumeCommits(ctx context.Context, region string) error {
 	r, err := s.topo.Region(region)
 	if err != nil || r.HasExternalDatabase() {
 		return err
@@ -100,10 +100,10 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 	return errors.Join(err, s.overridePostgresSettings(ctx, r, ""))
 }
 
-// Stalled reports whether StallCommits is blocking or delaying the commits of the region's database.
-func (s *Stack) Stalled(region string) bool {
+// CommitsStalled reports whether StallCommits is blocking or delaying the commits of the region's database.
+func (s *Stack) CommitsStalled(region string) bool {
 	r, err := s.topo.Region(region)
-	return err == nil && !r.HasExternalDatabase() && (s.cluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
+	return err == nil && !r.HasExternalDatabase() && (s.postgresCluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
 }
 
 // hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.

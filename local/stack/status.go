@@ -16,13 +16,13 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-type PartStatus struct {
-	Name    string `json:"name"`
-	Address string `json:"address"`       // the first address that the process listens on
-	Pid     int    `json:"pid,omitempty"` // zero unless the process is alive
-	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // why the process is not ready or is degraded; for a router, also a failover to another region
-	Log     string `json:"log"`              // path of the log file or, for a remote process, the command that prints its log
+type ProcessStatus struct {
+	Name        string `json:"name"`
+	Address     string `json:"address"`       // the first address that the process listens on
+	Pid         int    `json:"pid,omitempty"` // zero unless the process is alive
+	State       State  `json:"state"`
+	StateReason string `json:"reason,omitempty"` // why the process is not ready or is degraded; for a router, also a failover to another region
+	LogLocation string `json:"log"`              // path of the log file or, for a remote process, the command that prints its log
 
 	Problems []region.Problem `json:"problems,omitempty"`
 }
@@ -39,21 +39,21 @@ const (
 )
 
 // Status checks all processes concurrently. It returns within a few seconds even if some of them hang.
-func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
-	if s.Deployed() || s.mayRunAsServices() {
-		all := s.deployedStatus(ctx)
-		if s.Deployed() || slices.ContainsFunc(all, func(p PartStatus) bool { return p.State != StateDown }) {
+func (s *Stack) Status(ctx context.Context) ([]ProcessStatus, error) {
+	if s.IsDeployedRemotely() || s.mayRunUnderSystemd() {
+		all := s.fetchRemoteStatus(ctx)
+		if s.IsDeployedRemotely() || slices.ContainsFunc(all, func(p ProcessStatus) bool { return p.State != StateDown }) {
 			return all, nil
 		}
 	}
 	parts := slices.Concat(s.startupStages...)
-	all := make([]PartStatus, len(parts))
+	all := make([]ProcessStatus, len(parts))
 	g, ctx := errgroup.WithContext(ctx)
 	for i, p := range parts {
 		g.Go(func() (err error) {
 			all[i], err = s.statusOf(ctx, p)
 			if all[i].State == StateReady || all[i].State == StateNotReady {
-				all[i].setProblems(s.problemsOf(ctx, all[i]))
+				all[i].setProblems(s.fetchProblems(ctx, all[i]))
 			}
 			return err
 		})
@@ -61,8 +61,8 @@ func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
 	return all, g.Wait()
 }
 
-func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
-	status := PartStatus{Name: p.name, Address: p.addresses[0], Log: s.LogFile(p.name), State: StateDown}
+func (s *Stack) statusOf(ctx context.Context, p processSpec) (ProcessStatus, error) {
+	status := ProcessStatus{Name: p.name, Address: p.listenAddresses[0], LogLocation: s.LogFile(p.name), State: StateDown}
 	pid, alive, err := process.Find(s.pidFile(p.name))
 	if err != nil {
 		return status, fmt.Errorf("%s: %w", p.name, err)
@@ -75,25 +75,25 @@ func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
 	}
 	status.Pid, status.State = pid, StateReady
 	if s.Paused(p.name) {
-		status.State, status.Reason = StatePaused, "`pangea up` resumes it"
+		status.State, status.StateReason = StatePaused, "`pangea up` resumes it"
 	} else if err := probeOnce(ctx, p); err != nil {
-		status.State, status.Reason = StateNotReady, err.Error()
+		status.State, status.StateReason = StateNotReady, err.Error()
 	}
 	return status, nil
 }
 
-// problemsOf returns the problems that a local process reports. It ignores network problems, because on one machine
+// fetchProblems returns the problems that a local process reports. It ignores network problems, because on one machine
 // only `pangea chaos` causes them.
-func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
+func (s *Stack) fetchProblems(ctx context.Context, p ProcessStatus) (found problemList) {
 	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
-	for _, server := range s.servers() {
+	for _, server := range s.statusEndpoints() {
 		if server.name != p.Name {
 			continue
 		}
 		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(s.topo))
 		if err == nil {
-			return read.ownProblems()
+			return read.selfReportedProblems()
 		}
 		if _, reason := classifyError(err); p.State == StateReady {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)

@@ -19,8 +19,8 @@ func discardProgress(string, string) {}
 
 // The first and last progress message that Up reports for each process.
 const (
-	Starting = "starting"
-	Ready    = "ready"
+	ProgressStarting = "starting"
+	ProgressReady    = "ready"
 )
 
 // Up starts every process that is not running, restarts or reloads those whose settings have changed, and waits until
@@ -31,13 +31,13 @@ func (s *Stack) Up(ctx context.Context, report ProgressFunc) (started []string, 
 		return nil, err
 	}
 	defer lock.Close()
-	if s, err = s.reopen(); err != nil {
+	if s, err = s.withCurrentTopology(); err != nil {
 		return nil, err
 	}
 	report = serializeProgress(report)
-	parts, changes, err := s.prepareUp(ctx, report)
+	parts, changes, err := s.prepareStartup(ctx, report)
 	if err == nil {
-		err = s.recordRoot()
+		err = s.recordRootLocation()
 	}
 	if err != nil {
 		return nil, err
@@ -47,20 +47,20 @@ func (s *Stack) Up(ctx context.Context, report ProgressFunc) (started []string, 
 			return nil, err
 		}
 	}
-	return names(parts), nil
+	return processNames(parts), nil
 }
 
 // startStage starts or reloads the processes of one startup stage concurrently. Processes that need a restart are
 // restarted one at a time, so that the others keep serving.
-func (s *Stack) startStage(ctx context.Context, row []part, changes map[string]settingsChange, report ProgressFunc) error {
+func (s *Stack) startStage(ctx context.Context, row []processSpec, changes map[string]settingsChange, report ProgressFunc) error {
 	g, ctx := errgroup.WithContext(ctx)
-	var renewed []part
+	var renewed []processSpec
 	for _, p := range row {
 		switch c := changes[p.name]; {
 		case c.needsRestart:
 			renewed = append(renewed, p)
 		case c.needsReload:
-			g.Go(func() error { return s.reloadPart(ctx, p, c.previous, report) })
+			g.Go(func() error { return s.reloadProcess(ctx, p, c.previousSettings, report) })
 		default:
 			g.Go(func() error { return s.ensureReady(ctx, p, report) })
 		}
@@ -68,7 +68,7 @@ func (s *Stack) startStage(ctx context.Context, row []part, changes map[string]s
 	g.Go(func() error {
 		for _, p := range renewed {
 			if s.Alive(p.name) {
-				if err := s.stopOutdated(ctx, []string{p.name}, report); err != nil {
+				if err := s.stopOutdatedProcesses(ctx, []string{p.name}, report); err != nil {
 					return err
 				}
 			}
@@ -81,12 +81,12 @@ func (s *Stack) startStage(ctx context.Context, row []part, changes map[string]s
 	return g.Wait()
 }
 
-// prepareUp returns the processes to start, and the settings changes of the running processes. It checks for port
+// prepareStartup returns the processes to start, and the settings changes of the running processes. It checks for port
 // conflicts, and then stops the processes that were removed from topology.yaml.
 //
 // Processes with changed settings are normally left for a rolling restart. They are stopped here if that is impossible,
 // because an address moves between processes or TLS is switched on or off.
-func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []part, changes map[string]settingsChange, err error) {
+func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (parts []processSpec, changes map[string]settingsChange, err error) {
 	if err := s.installExecutable(); err != nil {
 		return nil, nil, err
 	}
@@ -94,14 +94,14 @@ func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []par
 	if err != nil {
 		return nil, nil, err
 	}
-	if len(pids) > 0 && s.rootMoved() {
+	if len(pids) > 0 && s.rootDirMoved() {
 		if err := s.stopAll(ctx, report); err != nil {
 			return nil, nil, err
 		}
 		pids = nil
 	}
 	if len(pids) == 0 {
-		if err := s.checkCopy(); err != nil {
+		if err := s.checkNotCopiedLive(); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -126,7 +126,7 @@ func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []par
 	if err := checkPorts(ctx, parts, pids); err != nil {
 		return nil, nil, err
 	}
-	if err := s.stopRemoved(ctx, s.removedParts(pids), report); err != nil {
+	if err := s.stopRemovedProcesses(ctx, s.removedProcesses(pids), report); err != nil {
 		return nil, nil, err
 	}
 	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].incompatibleTLS })
@@ -135,20 +135,20 @@ func (s *Stack) prepareUp(ctx context.Context, report ProgressFunc) (parts []par
 	}
 	if alone || hasAddressConflict(ctx, parts, pids) {
 		slices.Reverse(outdated) // stop in reverse starting order
-		err = s.stopOutdated(ctx, outdated, report)
+		err = s.stopOutdatedProcesses(ctx, outdated, report)
 	}
 	return parts, changes, err
 }
 
 // Start starts or resumes the named process if necessary, and waits until it is ready.
 func (s *Stack) Start(ctx context.Context, name string) error {
-	return s.startUnderLock(ctx, name, func(s *Stack, p part) error { return s.ensureReady(ctx, p, discardProgress) })
+	return s.startUnderLock(ctx, name, func(s *Stack, p processSpec) error { return s.ensureReady(ctx, p, discardProgress) })
 }
 
-// Launch is like Start, but does not wait for readiness. It still waits for toxiproxy and for a new database, because
+// StartWithoutWaiting is like Start, but does not wait for readiness. It still waits for toxiproxy and for a new database, because
 // they need setup after starting: toxiproxy's links and the database's reporting role.
-func (s *Stack) Launch(ctx context.Context, name string) error {
-	return s.startUnderLock(ctx, name, func(s *Stack, p part) error {
+func (s *Stack) StartWithoutWaiting(ctx context.Context, name string) error {
+	return s.startUnderLock(ctx, name, func(s *Stack, p processSpec) error {
 		if p.needsPostStart != nil && p.needsPostStart() {
 			return s.ensureReady(ctx, p, discardProgress)
 		}
@@ -158,16 +158,16 @@ func (s *Stack) Launch(ctx context.Context, name string) error {
 
 // startUnderLock locks the stack, rereads topology.yaml, checks the ports of the named process, and calls do to start
 // it.
-func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack, part) error) error {
+func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack, processSpec) error) error {
 	lock, err := s.lock(ctx, discardProgress)
 	if err != nil {
 		return err
 	}
 	defer lock.Close()
-	if s, err = s.reopen(); err != nil {
+	if s, err = s.withCurrentTopology(); err != nil {
 		return err
 	}
-	p, err := s.findPart(name)
+	p, err := s.findProcess(name)
 	if err != nil {
 		return err
 	}
@@ -175,7 +175,7 @@ func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack,
 		return err
 	}
 	if !s.Alive(name) {
-		if err := checkPorts(ctx, []part{p}, nil); err != nil {
+		if err := checkPorts(ctx, []processSpec{p}, nil); err != nil {
 			return err
 		}
 	}
@@ -183,7 +183,7 @@ func (s *Stack) startUnderLock(ctx context.Context, name string, do func(*Stack,
 }
 
 // ensureReady starts or resumes the process if necessary, waits until it is ready, and runs its postStart hook.
-func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) error {
+func (s *Stack) ensureReady(ctx context.Context, p processSpec, report ProgressFunc) error {
 	note := func(text string) { report(p.name, text) }
 	logOffset := fileSize(s.LogFile(p.name))
 	if err := s.ensureRunning(ctx, p, report); err != nil {
@@ -197,18 +197,18 @@ func (s *Stack) ensureReady(ctx context.Context, p part, report ProgressFunc) er
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
 	}
-	note(Ready)
+	note(ProgressReady)
 	return nil
 }
 
 // ensureRunning starts or resumes the process if necessary, without waiting for readiness.
-func (s *Stack) ensureRunning(ctx context.Context, p part, report ProgressFunc) error {
+func (s *Stack) ensureRunning(ctx context.Context, p processSpec, report ProgressFunc) error {
 	_, alive, err := process.Find(s.pidFile(p.name))
 	switch {
 	case s.Paused(p.name): // resume only a paused process, or this would also wake a Postgres backend suspended by StallCommits
 		err = process.Resume(ctx, s.pidFile(p.name))
 	case err == nil && !alive:
-		err = s.launch(ctx, p, func(text string) { report(p.name, text) })
+		err = s.spawnProcess(ctx, p, func(text string) { report(p.name, text) })
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", p.name, err)
@@ -216,9 +216,9 @@ func (s *Stack) ensureRunning(ctx context.Context, p part, report ProgressFunc) 
 	return nil
 }
 
-func (s *Stack) launch(ctx context.Context, p part, note func(string)) error {
-	note(Starting)
-	cmd, err := p.command(ctx, note)
+func (s *Stack) spawnProcess(ctx context.Context, p processSpec, note func(string)) error {
+	note(ProgressStarting)
+	cmd, err := p.prepareCommand(ctx, note)
 	if err == nil {
 		err = s.saveSettings(p)
 	}

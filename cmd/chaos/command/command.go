@@ -69,7 +69,7 @@ func New() *cli.Command {
 		Commands: append(script.Commands(openWorld, runAction), playCommand(), statusCommand(), createLinksCommand()),
 	}
 	for _, c := range root.Commands {
-		c.ShellComplete = stack.CompleteNames
+		c.ShellComplete = stack.PrintShellCompletions
 	}
 	return script.WithShortUsageErrors(root)
 }

@@ -31,7 +31,7 @@ func TestConsole_WorksInEightTabs(t *testing.T) {
 
 func TestConsole_ShowsTheProblemsOfARegion(t *testing.T) {
 	s := world(t)
-	if err := errors.Join(s.Skew("eu", time.Hour), s.Kill("region-eu"), s.Start(t.Context(), "region-eu")); err != nil {
+	if err := errors.Join(s.SkewClock("eu", time.Hour), s.Kill("region-eu"), s.Start(t.Context(), "region-eu")); err != nil {
 		t.Fatal(err)
 	}
 	p := open(t, "http://"+s.Topology().Regions[0].Router+"/console")
