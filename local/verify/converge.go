@@ -12,19 +12,19 @@ import (
 )
 
 const (
-	pollInterval     = 100 * time.Millisecond
-	progressDelay    = 2 * time.Second
-	progressInterval = 5 * time.Second
-	// idleThreshold is how long a region's replication log must stay unchanged before its clients are assumed to have
+	pollInterval       = 100 * time.Millisecond
+	firstProgressDelay = 2 * time.Second
+	progressInterval   = 5 * time.Second
+	// logIdleThreshold is how long a region's replication log must stay unchanged before its clients are assumed to have
 	// stopped writing.
-	idleThreshold = 3 * time.Second
+	logIdleThreshold = 3 * time.Second
 	// statusTimeout is how long a region may take to respond before it counts as unreachable.
 	statusTimeout = 5 * time.Second
 )
 
 func (v *verifier) waitForEqualVectors(ctx context.Context) error {
-	start, logs := time.Now(), logActivity{heads: crdt.Vector{}, lastGrowth: map[crdt.Origin]time.Time{}}
-	nextLine := start.Add(progressDelay)
+	start, logs := time.Now(), logGrowthTracker{logHeads: crdt.Vector{}, lastGrowthAt: map[crdt.Origin]time.Time{}}
+	nextLine := start.Add(firstProgressDelay)
 	var missing string
 	err := poll.Until(ctx, pollInterval, func() (bool, error) {
 		heads, lacks := v.pollVectors(ctx)
@@ -42,7 +42,7 @@ func (v *verifier) waitForEqualVectors(ctx context.Context) error {
 		return false, nil
 	})
 	if err != nil {
-		return fmt.Errorf("no equal vectors within %v: %s; %s", time.Since(start).Round(time.Second), missing, logs.advice(time.Now()))
+		return fmt.Errorf("no equal vectors within %v: %s; %s", time.Since(start).Round(time.Second), missing, logs.troubleshootingHint(time.Now()))
 	}
 	return nil
 }
@@ -52,19 +52,19 @@ func (v *verifier) waitForEqualVectors(ctx context.Context) error {
 func (v *verifier) pollVectors(ctx context.Context) (heads crdt.Vector, missing string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	statuses, errs := fetchAll[region.Status](ctx, v, "/status")
+	statuses, errs := fetchFromAllRegions[region.Status](ctx, v, "/status")
 	heads = crdt.Vector{}
 	vectors := make([]crdt.Vector, len(statuses))
 	for i, status := range statuses {
 		vector, err := crdt.ParseVector(status.Vector)
 		if err != nil {
-			errs[i] = fmt.Errorf("status of %s: %w", v.names[i], err)
+			errs[i] = fmt.Errorf("status of %s: %w", v.regionNames[i], err)
 		}
 		vectors[i] = vector
 		heads.Join(vector)
 	}
 	var parts []string
-	for i, name := range v.names {
+	for i, name := range v.regionNames {
 		if errs[i] != nil {
 			parts = append(parts, errs[i].Error())
 		} else if behind := describeLag(vectors[i], heads); behind != "" {
@@ -84,26 +84,26 @@ func describeLag(v, heads crdt.Vector) string {
 	return strings.Join(parts, ", ")
 }
 
-// logActivity tracks when each region's log last grew, to detect clients that are still writing.
-type logActivity struct {
-	heads      crdt.Vector
-	lastGrowth map[crdt.Origin]time.Time // when each log was last seen to grow
+// logGrowthTracker tracks when each region's log last grew, to detect clients that are still writing.
+type logGrowthTracker struct {
+	logHeads     crdt.Vector
+	lastGrowthAt map[crdt.Origin]time.Time // when each log was last seen to grow
 }
 
-func (g logActivity) observe(heads crdt.Vector, now time.Time) {
+func (g logGrowthTracker) observe(heads crdt.Vector, now time.Time) {
 	for o, seq := range heads {
-		if before, known := g.heads[o]; known && seq > before {
-			g.lastGrowth[o] = now
+		if before, known := g.logHeads[o]; known && seq > before {
+			g.lastGrowthAt[o] = now
 		}
 	}
-	g.heads.Join(heads)
+	g.logHeads.Join(heads)
 }
 
-// advice returns a hint for the user when the version vectors do not converge.
-func (g logActivity) advice(now time.Time) string {
+// troubleshootingHint returns a hint for the user when the version vectors do not converge.
+func (g logGrowthTracker) troubleshootingHint(now time.Time) string {
 	var growing []string
-	for _, o := range g.heads.Origins() {
-		if now.Sub(g.lastGrowth[o]) < idleThreshold {
+	for _, o := range g.logHeads.Origins() {
+		if now.Sub(g.lastGrowthAt[o]) < logIdleThreshold {
 			growing = append(growing, o.String())
 		}
 	}

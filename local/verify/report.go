@@ -18,52 +18,52 @@ const maxPrintedDifferences = 20
 
 // Report is the result of comparing all regions at the same version vector.
 type Report struct {
-	Vector      string       `json:"version_vector"`
-	Classes     []Class      `json:"classes"`     // sorted by class name
-	Differences []Difference `json:"differences"` // empty if all regions are equal
+	VersionVector string         `json:"version_vector"`
+	Classes       []ClassDigests `json:"classes"`     // sorted by class name
+	Differences   []DivergentKey `json:"differences"` // empty if all regions are equal
 }
 
-// Class is the size and digest of one data class in each region.
-type Class struct {
+// ClassDigests is the size and digest of one data class in each region.
+type ClassDigests struct {
 	Name    string         `json:"name"`
 	Regions []RegionDigest `json:"regions"` // sorted by region name
 }
 
 // RegionDigest is the row count and digest of one data class in one region.
 type RegionDigest struct {
-	Region string `json:"region"`
-	Rows   int64  `json:"rows"`
-	Digest string `json:"digest"`
+	Region   string `json:"region"`
+	RowCount int64  `json:"rows"`
+	Digest   string `json:"digest"`
 }
 
-// Difference is a key whose state is not the same everywhere.
-type Difference struct {
+// DivergentKey is a key whose state is not the same everywhere.
+type DivergentKey struct {
 	Class   string   `json:"class"`
 	Key     string   `json:"key"`
 	Regions []string `json:"regions"`
 	Digests []string `json:"digests"` // the record's digest in each region, in the order of Regions; empty where the record is absent
 }
 
-func summarise(names []string, digests []region.Digest) []Class {
+func groupDigestsByClass(names []string, digests []region.Digest) []ClassDigests {
 	var all []string
 	for _, d := range digests {
 		all = slices.AppendSeq(all, maps.Keys(d.Classes))
 	}
 	slices.Sort(all)
-	var classes []Class
+	var classes []ClassDigests
 	for _, name := range slices.Compact(all) {
-		c := Class{Name: name}
+		c := ClassDigests{Name: name}
 		for i, d := range digests {
-			c.Regions = append(c.Regions, RegionDigest{Region: names[i], Rows: d.Classes[name].Rows, Digest: d.Classes[name].Digest})
+			c.Regions = append(c.Regions, RegionDigest{Region: names[i], RowCount: d.Classes[name].Rows, Digest: d.Classes[name].Digest})
 		}
 		classes = append(classes, c)
 	}
 	return classes
 }
 
-func (c Class) equal() bool {
+func (c ClassDigests) allRegionsEqual() bool {
 	return !slices.ContainsFunc(c.Regions, func(r RegionDigest) bool {
-		return r.Digest != c.Regions[0].Digest || r.Rows != c.Regions[0].Rows
+		return r.Digest != c.Regions[0].Digest || r.RowCount != c.Regions[0].RowCount
 	})
 }
 
@@ -71,14 +71,14 @@ func (c Class) equal() bool {
 func (r Report) Err() error {
 	var differ []string
 	for _, c := range r.Classes {
-		if !c.equal() {
+		if !c.allRegionsEqual() {
 			differ = append(differ, c.Name)
 		}
 	}
 	if len(differ) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w at %s: %d keys differ in %s", ErrDiverged, r.Vector, len(r.Differences), strings.Join(differ, ", "))
+	return fmt.Errorf("%w at %s: %d keys differ in %s", ErrDiverged, r.VersionVector, len(r.Differences), strings.Join(differ, ", "))
 }
 
 func (r Report) Write(out io.Writer) {
@@ -86,15 +86,15 @@ func (r Report) Write(out io.Writer) {
 	t.SetStyle(table.StyleLight)
 	t.AppendHeader(table.Row{"class", "region", "rows", "digest"})
 	for _, c := range r.Classes {
-		if c.equal() {
-			t.AppendRow(table.Row{c.Name, "all", c.Regions[0].Rows, c.Regions[0].Digest})
+		if c.allRegionsEqual() {
+			t.AppendRow(table.Row{c.Name, "all", c.Regions[0].RowCount, c.Regions[0].Digest})
 			continue
 		}
 		for _, r := range c.Regions {
-			t.AppendRow(table.Row{c.Name, r.Region, r.Rows, r.Digest})
+			t.AppendRow(table.Row{c.Name, r.Region, r.RowCount, r.Digest})
 		}
 	}
-	fmt.Fprintf(out, "%s\nvector  %s\n", t.Render(), r.Vector)
+	fmt.Fprintf(out, "%s\nvector  %s\n", t.Render(), r.VersionVector)
 	for _, d := range r.Differences[:min(maxPrintedDifferences, len(r.Differences))] {
 		fmt.Fprintln(out, d)
 	}
@@ -104,7 +104,7 @@ func (r Report) Write(out io.Writer) {
 }
 
 // String formats the class, the key, and each region's digest of the record.
-func (d Difference) String() string {
+func (d DivergentKey) String() string {
 	parts := []string{fmt.Sprintf("%s %q differs:", d.Class, d.Key)}
 	for i, name := range d.Regions {
 		parts = append(parts, name+"="+cmp.Or(d.Digests[i], "absent"))

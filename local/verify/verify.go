@@ -28,21 +28,21 @@ func Compare(ctx context.Context, tool trust.CLIAccess, regions map[string]strin
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	v := &verifier{
-		regions: regions,
-		names:   slices.Sorted(maps.Keys(regions)),
-		client:  tool.Client(transport),
-		out:     out,
+		regionURLs:  regions,
+		regionNames: slices.Sorted(maps.Keys(regions)),
+		client:      tool.Client(transport),
+		out:         out,
 	}
-	digests, err := v.convergedDigests(ctx)
+	digests, err := v.fetchConvergedDigests(ctx)
 	if err != nil {
 		return Report{}, err
 	}
-	report := Report{Vector: digests[0].Vector, Differences: []Difference{}, Classes: summarise(v.names, digests)}
+	report := Report{VersionVector: digests[0].Vector, Differences: []DivergentKey{}, Classes: groupDigestsByClass(v.regionNames, digests)}
 	for _, c := range report.Classes {
-		if c.equal() {
+		if c.allRegionsEqual() {
 			continue
 		}
-		differences, err := v.findDifferences(ctx, c.Name, report.Vector)
+		differences, err := v.findDifferences(ctx, c.Name, report.VersionVector)
 		if err != nil {
 			return report, err
 		}
@@ -54,19 +54,19 @@ func Compare(ctx context.Context, tool trust.CLIAccess, regions map[string]strin
 // verifier fetches and compares the data digests of regions. Its methods return per-region results in the order of
 // regionNames.
 type verifier struct {
-	regions map[string]string
-	names   []string
-	client  *http.Client
-	out     io.Writer
+	regionURLs  map[string]string
+	regionNames []string
+	client      *http.Client
+	out         io.Writer
 }
 
-// convergedDigests returns the digests of all regions, retrying until all were computed at the same version vector.
-func (v *verifier) convergedDigests(ctx context.Context) ([]region.Digest, error) {
+// fetchConvergedDigests returns the digests of all regions, retrying until all were computed at the same version vector.
+func (v *verifier) fetchConvergedDigests(ctx context.Context) ([]region.Digest, error) {
 	for {
 		if err := v.waitForEqualVectors(ctx); err != nil {
 			return nil, err
 		}
-		digests, err := v.digests(ctx, "/digest")
+		digests, err := v.fetchDigests(ctx, "/digest")
 		if errors.Is(err, request.NotReady) { // retry: a region detected a database restore while computing its digest
 			continue
 		}
@@ -95,12 +95,12 @@ func canonicalVector(vector string) string {
 
 // findDifferences returns the keys of one data class whose records differ between regions. It first compares the
 // digests of hash buckets of keys, and then the keys in each differing bucket.
-func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([]Difference, error) {
-	digests, err := v.digestsAt(ctx, vector, "/digest?class="+class)
+func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([]DivergentKey, error) {
+	digests, err := v.fetchDigestsAtVector(ctx, vector, "/digest?class="+class)
 	if err != nil {
 		return nil, err
 	}
-	var differences []Difference
+	var differences []DivergentKey
 	for bucket, sum := range digests[0].Classes[class].BucketHashes {
 		if !slices.ContainsFunc(digests, func(d region.Digest) bool {
 			buckets := d.Classes[class].BucketHashes
@@ -108,29 +108,29 @@ func (v *verifier) findDifferences(ctx context.Context, class, vector string) ([
 		}) {
 			continue
 		}
-		details, err := v.digestsAt(ctx, vector, fmt.Sprintf("/digest?class=%s&bucket=%d", class, bucket))
+		details, err := v.fetchDigestsAtVector(ctx, vector, fmt.Sprintf("/digest?class=%s&bucket=%d", class, bucket))
 		if err != nil {
 			return nil, err
 		}
-		differences = append(differences, differingKeys(class, v.names, details)...)
+		differences = append(differences, differingKeys(class, v.regionNames, details)...)
 	}
 	return differences, nil
 }
 
-// digestsAt fetches digests from the given URL path of all regions. It fails if a region has moved past the given
+// fetchDigestsAtVector fetches digests from the given URL path of all regions. It fails if a region has moved past the given
 // version vector, because a concurrent write would look like divergence.
-func (v *verifier) digestsAt(ctx context.Context, vector, path string) ([]region.Digest, error) {
-	digests, err := v.digests(ctx, path)
+func (v *verifier) fetchDigestsAtVector(ctx context.Context, vector, path string) ([]region.Digest, error) {
+	digests, err := v.fetchDigests(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 	if i := indexOfVectorMismatch(digests, vector); i >= 0 {
-		return nil, fmt.Errorf("%s moved from %s to %s during the comparison: stop the writers and repeat", v.names[i], vector, digests[i].Vector)
+		return nil, fmt.Errorf("%s moved from %s to %s during the comparison: stop the writers and repeat", v.regionNames[i], vector, digests[i].Vector)
 	}
 	return digests, nil
 }
 
-func differingKeys(class string, names []string, digests []region.Digest) []Difference {
+func differingKeys(class string, names []string, digests []region.Digest) []DivergentKey {
 	byKey := map[string][]string{} // key -> digest of each region, "" where it is absent
 	for i, d := range digests {
 		for key, sum := range d.Classes[class].KeyHashes {
@@ -140,26 +140,26 @@ func differingKeys(class string, names []string, digests []region.Digest) []Diff
 			byKey[key][i] = sum
 		}
 	}
-	var differences []Difference
+	var differences []DivergentKey
 	for _, key := range slices.Sorted(maps.Keys(byKey)) {
 		if sums := byKey[key]; len(slices.Compact(slices.Clone(sums))) > 1 {
-			differences = append(differences, Difference{Class: class, Key: key, Regions: names, Digests: sums})
+			differences = append(differences, DivergentKey{Class: class, Key: key, Regions: names, Digests: sums})
 		}
 	}
 	return differences
 }
 
-func (v *verifier) digests(ctx context.Context, path string) ([]region.Digest, error) {
-	digests, errs := fetchAll[region.Digest](ctx, v, path)
+func (v *verifier) fetchDigests(ctx context.Context, path string) ([]region.Digest, error) {
+	digests, errs := fetchFromAllRegions[region.Digest](ctx, v, path)
 	return digests, errors.Join(errs...)
 }
 
-// fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of
+// fetchFromAllRegions fetches path from all regions concurrently, and returns the responses and errors in the order of
 // v.regionNames.
-func fetchAll[T any](ctx context.Context, v *verifier, path string) (responses []T, errs []error) {
-	responses, errs = make([]T, len(v.names)), make([]error, len(v.names))
+func fetchFromAllRegions[T any](ctx context.Context, v *verifier, path string) (responses []T, errs []error) {
+	responses, errs = make([]T, len(v.regionNames)), make([]error, len(v.regionNames))
 	var asking sync.WaitGroup
-	for i, name := range v.names {
+	for i, name := range v.regionNames {
 		asking.Go(func() { errs[i] = v.fetch(ctx, name, path, &responses[i]) })
 	}
 	asking.Wait()
@@ -168,7 +168,7 @@ func fetchAll[T any](ctx context.Context, v *verifier, path string) (responses [
 
 // fetch requests path from the named region and decodes the JSON response. Its errors include the region's name.
 func (v *verifier) fetch(ctx context.Context, name, path string, response any) error {
-	err := request.GetJSON(ctx, v.client, v.regions[name], path, response)
+	err := request.GetJSON(ctx, v.client, v.regionURLs[name], path, response)
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
 		return fmt.Errorf("%s does not respond (%w)", name, transport.Err)
 	}

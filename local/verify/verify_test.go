@@ -169,8 +169,8 @@ func TestVerify_ListsTwentyAndCounts(t *testing.T) {
 func TestVerify_WaitsForEqualVectors(t *testing.T) {
 	done := fakeRegion{always("us=3"), nil}
 	late := fakeRegion{func(n int) string { return "us=" + strconv.Itoa(min(n, 3)) }, nil}
-	if report, _, err := run(t, time.Minute, done, late, done); err != nil || report.Vector != "us=3" {
-		t.Errorf("got %q, %v, want us=3 after a while", report.Vector, err)
+	if report, _, err := run(t, time.Minute, done, late, done); err != nil || report.VersionVector != "us=3" {
+		t.Errorf("got %q, %v, want us=3 after a while", report.VersionVector, err)
 	}
 }
 
@@ -186,8 +186,8 @@ func TestVerify_AsksAgainAfterARestore(t *testing.T) {
 	}))
 	defer front.Close()
 	refusals.Store(2)
-	if report, err := compare(t.Context(), map[string]string{"us": front.URL}, io.Discard); err != nil || report.Vector != "us=3" {
-		t.Errorf("got %q, %v, want us=3 after two refusals", report.Vector, err)
+	if report, err := compare(t.Context(), map[string]string{"us": front.URL}, io.Discard); err != nil || report.VersionVector != "us=3" {
+		t.Errorf("got %q, %v, want us=3 after two refusals", report.VersionVector, err)
 	}
 }
 
