@@ -40,7 +40,7 @@ func systemctl(args []string) error {
 	verb, names := words[0], words[1:]
 	switch verb {
 	case "daemon-reload":
-		return runGenerator()
+		return runPostgresUnitGenerator()
 	case "enable", "disable", "is-enabled", "preset": // these verbs only touch files, so the real systemctl works without systemd
 		if err := runRealSystemctl(args); err != nil || !slices.Contains(args, "--now") {
 			return err
@@ -57,8 +57,8 @@ func runRealSystemctl(args []string) error {
 	return c.Run()
 }
 
-// runGenerator runs Postgres's systemd generator, which lists the clusters that belong to postgresql.service.
-func runGenerator() error {
+// runPostgresUnitGenerator runs Postgres's systemd generator, which lists the clusters that belong to postgresql.service.
+func runPostgresUnitGenerator() error {
 	const generator = "/lib/systemd/system-generators/postgresql-generator"
 	if _, err := os.Stat(generator); err != nil {
 		return nil
@@ -70,13 +70,13 @@ func runGenerator() error {
 func applyVerb(verb string, names []string) error {
 	do := map[string]func(unit) error{
 		"start": unit.start, "stop": unit.stop, "restart": unit.restart, "try-restart": unit.tryRestart,
-		"reload": unit.reload, "is-active": unit.isActive,
+		"reload": unit.reload, "is-active": unit.checkActive,
 	}[verb]
 	if do == nil {
 		return fmt.Errorf("the stand-in for systemctl cannot %s", verb)
 	}
 	for _, name := range expandUnitNames(stateDir, names) {
-		u, err := load(name)
+		u, err := loadUnit(name)
 		if err == nil {
 			err = do(u)
 		}

@@ -14,29 +14,29 @@ import (
 	"time"
 )
 
-// unitTimeout is systemd's default timeout for starting or stopping a unit.
-const unitTimeout = 90 * time.Second
+// startStopTimeout is systemd's default timeout for starting or stopping a unit.
+const startStopTimeout = 90 * time.Second
 
 func (u unit) start() error {
 	if err := applyVerb("start", u.wantedUnits()); err != nil || u.active() {
 		return err
 	}
-	if err := u.run("ExecStartPre"); err != nil {
+	if err := u.runExecDirective("ExecStartPre"); err != nil {
 		return err
 	}
-	kind := u.get("Type")
-	if kind != "oneshot" && kind != "forking" && u.get("ExecStart") != "" {
-		return u.spawn()
+	kind := u.directive("Type")
+	if kind != "oneshot" && kind != "forking" && u.directive("ExecStart") != "" {
+		return u.startMainProcess()
 	}
-	if err := u.run("ExecStart"); err != nil || kind == "oneshot" && u.get("RemainAfterExit") == "" {
+	if err := u.runExecDirective("ExecStart"); err != nil || kind == "oneshot" && u.directive("RemainAfterExit") == "" {
 		return err
 	}
 	return os.WriteFile(filepath.Join(stateDir, u.name), nil, 0o644)
 }
 
-// spawn starts the unit's main process. With Type=notify it waits for the process to send READY=1.
-func (u unit) spawn() error {
-	c, err := u.command(u.get("ExecStart"))
+// startMainProcess starts the unit's main process. With Type=notify it waits for the process to send READY=1.
+func (u unit) startMainProcess() error {
+	c, err := u.command(u.directive("ExecStart"))
 	if err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (u unit) spawn() error {
 	if err := c.Start(); err != nil {
 		return err
 	}
-	if err := os.WriteFile(filepath.Join(stateDir, u.name), []byte(strconv.Itoa(c.Process.Pid)), 0o644); err != nil || u.get("Type") != "notify" {
+	if err := os.WriteFile(filepath.Join(stateDir, u.name), []byte(strconv.Itoa(c.Process.Pid)), 0o644); err != nil || u.directive("Type") != "notify" {
 		return err
 	}
 	result := make(chan error, 2)
@@ -59,7 +59,7 @@ func (u unit) spawn() error {
 }
 
 func awaitReady(socket *net.UnixConn) error {
-	err := socket.SetReadDeadline(time.Now().Add(unitTimeout))
+	err := socket.SetReadDeadline(time.Now().Add(startStopTimeout))
 	for message := make([]byte, 4096); err == nil; {
 		var n int
 		if n, err = socket.Read(message); strings.Contains(string(message[:n]), "READY=1") {
@@ -74,15 +74,15 @@ func (u unit) stop() error {
 	if err := applyVerb("stop", u.wantedUnits()); err != nil || !u.active() {
 		return err
 	}
-	if err := u.run("ExecStop"); err != nil {
+	if err := u.runExecDirective("ExecStop"); err != nil {
 		return err
 	}
 	if pid := u.pid(); pid != 0 {
 		_ = syscall.Kill(pid, syscall.SIGTERM) // the process may already have exited
 	}
 	for begun := time.Now(); u.pid() != 0; time.Sleep(20 * time.Millisecond) {
-		if time.Since(begun) > unitTimeout {
-			return fmt.Errorf("it has not ended within %v", unitTimeout)
+		if time.Since(begun) > startStopTimeout {
+			return fmt.Errorf("it has not ended within %v", startStopTimeout)
 		}
 	}
 	return os.Remove(filepath.Join(stateDir, u.name))
@@ -103,13 +103,13 @@ func (u unit) tryRestart() error {
 }
 
 func (u unit) reload() error {
-	if err := u.isActive(); err != nil {
+	if err := u.checkActive(); err != nil {
 		return err
 	}
-	return u.run("ExecReload")
+	return u.runExecDirective("ExecReload")
 }
 
-func (u unit) isActive() error {
+func (u unit) checkActive() error {
 	if !u.active() {
 		return errors.New("inactive")
 	}
