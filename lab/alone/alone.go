@@ -44,7 +44,7 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if err := checkWorld(l.BaseTopology()); err != nil {
+	if err := validateTopology(l.BaseTopology()); err != nil {
 		return err
 	}
 	steps := planSteps(l)
@@ -54,17 +54,17 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	l.UseAllProcessors() // on a single processor, Go's garbage collector would delay the region's commits
 	var trouble string
 	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-		if err := recycleWAL(ctx, w, steps); err != nil {
+		if err := preallocateWAL(ctx, w, steps); err != nil {
 			return err
 		}
-		return withPlayers(ctx, w, func(ctx context.Context, players []*player) error {
+		return withFakePeers(ctx, w, func(ctx context.Context, players []*fakePeer) error {
 			for _, s := range steps {
 				if err := s.measure(ctx, w, players); err != nil {
 					return err
 				}
 				l.Logf("%s", s)
 			}
-			trouble = diagnosePlayers(ctx, w)
+			trouble = diagnoseFakePeers(ctx, w)
 			return nil
 		})
 	})
@@ -74,7 +74,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(buildRecord(l.BaseTopology(), steps[1:], trouble))
 }
 
-func checkWorld(world *topology.Topology) error {
+func validateTopology(world *topology.Topology) error {
 	switch {
 	case len(world.Regions) < 2:
 		return errors.New("there is one region: `pangea bench` measures it alone")
@@ -91,13 +91,13 @@ func regionUnderTest(world *topology.Topology) topology.Region { return world.Re
 
 // planSteps returns the periods of load to run, in order: one for each round, rate and route. An extra first step warms
 // up caches and connection pools.
-func planSteps(l *experiment.Lab) []*step {
+func planSteps(l *experiment.Lab) []*loadStep {
 	rates := l.FloatSlice("rates")
-	steps := []*step{{Rate: rates[len(rates)-1], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}
+	steps := []*loadStep{{Rate: rates[len(rates)-1], ViaRouter: true, Duration: min(5*time.Second, l.Duration("step"))}}
 	for round := range l.Int("rounds") {
 		for _, rate := range rates {
 			for _, routed := range []bool{false, true} {
-				steps = append(steps, &step{Rate: rate, Routed: routed, Round: round + 1, Duration: l.Duration("step")})
+				steps = append(steps, &loadStep{Rate: rate, ViaRouter: routed, Round: round + 1, Duration: l.Duration("step")})
 			}
 		}
 	}

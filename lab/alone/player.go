@@ -13,29 +13,29 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// player stands in for a peer region, by replaying a recording of that region's log.
-type player struct {
-	name      string
-	server    *stream.Server
-	reportNow chan struct{} // signalled when the region under test is waiting for a status report from this peer
+// fakePeer stands in for a peer region, by replaying a recording of that region's log.
+type fakePeer struct {
+	name         string
+	streamServer *stream.Server
+	reportNow    chan struct{} // signalled when the region under test is waiting for a status report from this peer
 
-	mu       sync.Mutex
-	report   region.Report // next status report to send; initially the real peer's last report
-	received crdt.Vector   // how far this peer has read the log of the region under test
+	mu             sync.Mutex
+	nextReport     region.Report // next status report to send; initially the real peer's last report
+	receivedVector crdt.Vector   // how far this peer has read the log of the region under test
 }
 
-// play publishes the entries of the recorded log t at the pace at which they were committed. It returns each entry's
+// replayLog publishes the entries of the recorded log t at the pace at which they were committed. It returns each entry's
 // delay behind that schedule.
-func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
-	shift := time.Since(t.started)
+func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
+	shift := time.Since(t.loadStartedAt)
 	for _, e := range t.entries {
 		if !poll.Sleep(ctx, time.Until(e.CommittedAt.Add(shift))) {
 			return nil, ctx.Err()
 		}
-		if err := p.append(e, shift); err != nil {
+		if err := p.restampAndAppend(e, shift); err != nil {
 			return nil, err
 		}
-		if err := p.server.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting}}); err != nil {
+		if err := p.streamServer.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting}}); err != nil {
 			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
 		late = append(late, time.Since(e.CommittedAt))
@@ -43,17 +43,17 @@ func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration,
 	return late, nil
 }
 
-// append rewrites the recorded entry e as if the peer had just committed it, and makes it the last entry of the peer's
+// restampAndAppend rewrites the recorded entry e as if the peer had just committed it, and makes it the last entry of the peer's
 // log. With its original timestamps and dependencies, the entry would be concurrent with all writes of the region under
 // test. Every write to a shared key would then store a conflict row.
-func (p *player) append(e *region.Entry, shift time.Duration) error {
+func (p *fakePeer) restampAndAppend(e *region.Entry, shift time.Duration) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	r := &p.report
+	r := &p.nextReport
 	if e.Origin != r.Origin || e.Seq != r.Head.Seq+1 {
 		return fmt.Errorf("entry %d of %s does not continue the log %s, which ends at %d", e.Seq, e.Origin, r.Origin, r.Head.Seq)
 	}
-	e.Deps.Join(p.received)
+	e.Deps.Join(p.receivedVector)
 	e.CommittedAt = e.CommittedAt.Add(shift)
 	for i := range e.Events {
 		if ev := &e.Events[i]; ev.Stamp != 0 {
@@ -63,17 +63,17 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 	e.Encode(nil, r.Head.Checksum)
 	r.Head = region.LogHead{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum}
 	r.Applied.Join(e.Deps)
-	p.apply(e)
+	p.markApplied(e)
 	return nil
 }
 
-// apply records in the peer's next status report that it has applied the log entry e. The caller must hold mu.
-func (p *player) apply(e *region.Entry) {
-	p.report.Applied[e.Origin], p.report.AppliedEventCounts[e.Origin] = e.Seq, e.LastOrdinal()
+// markApplied records in the peer's next status report that it has applied the log entry e. The caller must hold mu.
+func (p *fakePeer) markApplied(e *region.Entry) {
+	p.nextReport.Applied[e.Origin], p.nextReport.AppliedEventCounts[e.Origin] = e.Seq, e.LastOrdinal()
 }
 
 // followLog reads the log of the region under test from the last position read, until the connection fails or ctx ends.
-func (p *player) followLog(ctx context.Context, link *stream.Peer) error {
+func (p *fakePeer) followLog(ctx context.Context, link *stream.Peer) error {
 	state, err := link.State(ctx)
 	if err != nil {
 		return err
@@ -94,11 +94,11 @@ func (p *player) followLog(ctx context.Context, link *stream.Peer) error {
 }
 
 // receiveEntry acknowledges a log entry from the region under test, by marking it as applied in the next status report.
-func (p *player) receiveEntry(e *region.Entry) {
+func (p *fakePeer) receiveEntry(e *region.Entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.apply(e)
-	p.received, p.report.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
+	p.markApplied(e)
+	p.receivedVector, p.nextReport.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
 	if !e.NoClientWaiting {
 		p.requestReport()
 	}
@@ -106,18 +106,18 @@ func (p *player) receiveEntry(e *region.Entry) {
 
 // receiveReport copies the round, probe number and send time of the region's status report r into this peer's next
 // report. The echo shows the region that its report has arrived.
-func (p *player) receiveReport(r region.Report) {
+func (p *fakePeer) receiveReport(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	echo := p.report.Echoes[r.Origin.Region]
+	echo := p.nextReport.Echoes[r.Origin.Region]
 	if echo.FreshnessRound != r.FreshnessRound || echo.LeadershipProbe != r.LeadershipProbe {
 		p.requestReport()
 	}
 	echo.FreshnessRound, echo.LeadershipProbe, echo.SentAt, echo.ReceivedAt = r.FreshnessRound, r.LeadershipProbe, r.SentAt, time.Now()
-	p.report.Echoes[r.Origin.Region] = echo
+	p.nextReport.Echoes[r.Origin.Region] = echo
 }
 
-func (p *player) requestReport() {
+func (p *fakePeer) requestReport() {
 	select {
 	case p.reportNow <- struct{}{}:
 	default:
@@ -126,9 +126,9 @@ func (p *player) requestReport() {
 
 // sendReports publishes a status report once per second, like a real peer under load. It sends one immediately when the
 // region under test is waiting for an acknowledgement.
-func (p *player) sendReports(ctx context.Context) error {
+func (p *fakePeer) sendReports(ctx context.Context) error {
 	for {
-		if err := p.server.PublishReport(p.currentReport()); err != nil {
+		if err := p.streamServer.PublishReport(p.currentReport()); err != nil {
 			return err
 		}
 		select {
@@ -141,10 +141,10 @@ func (p *player) sendReports(ctx context.Context) error {
 }
 
 // currentReport returns a copy of the fake peer's status report. The report lists every stored entry as applied.
-func (p *player) currentReport() region.Report {
+func (p *fakePeer) currentReport() region.Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	r := p.report
+	r := p.nextReport
 	r.SentAt, r.Applied, r.AppliedEventCounts = time.Now(), r.Applied.Clone(), r.AppliedEventCounts.Clone()
 	r.Stored, r.Checksums, r.Echoes = r.Applied, maps.Clone(r.Checksums), maps.Clone(r.Echoes)
 	return r

@@ -16,13 +16,13 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 			Events: []region.Event{{Kind: region.ProfilePut, Key: "a", Value: "1", Stamp: crdt.StampAt(recorded) + 3}},
 		}
 	}
-	p := &player{report: region.Report{Origin: eu, Applied: crdt.Vector{}, AppliedEventCounts: crdt.Vector{}, Checksums: map[crdt.Origin]region.Checksum{}}}
+	p := &fakePeer{nextReport: region.Report{Origin: eu, Applied: crdt.Vector{}, AppliedEventCounts: crdt.Vector{}, Checksums: map[crdt.Origin]region.Checksum{}}}
 	first, second := entry(1), entry(2)
-	if err := p.append(first, time.Hour); err != nil {
+	if err := p.restampAndAppend(first, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	p.receiveEntry(&region.Entry{Origin: us, Seq: 7, Checksum: region.Checksum{7}})
-	if err := p.append(second, time.Hour); err != nil {
+	if err := p.restampAndAppend(second, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 
@@ -39,7 +39,7 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 	if r := p.currentReport(); r.Head.Checksum != got.Checksum || r.Stored.String() != "eu=2,us=7" || r.Checksums[us] != (region.Checksum{7}) {
 		t.Errorf("the report is %+v", r)
 	}
-	if p.append(entry(4), time.Hour) == nil {
+	if p.restampAndAppend(entry(4), time.Hour) == nil {
 		t.Error("an entry after a gap is played")
 	}
 }

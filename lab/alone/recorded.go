@@ -15,11 +15,11 @@ import (
 
 // recordedLog holds the entries that a peer appended to its log during one period of load.
 type recordedLog struct {
-	started time.Time // when the load began
-	entries []*region.Entry
+	loadStartedAt time.Time // when the load began
+	entries       []*region.Entry
 }
 
-func (t recordedLog) events() (n int) {
+func (t recordedLog) eventCount() (n int) {
 	for _, e := range t.entries {
 		n += len(e.Events)
 	}
@@ -30,7 +30,7 @@ func (t recordedLog) events() (n int) {
 const waitTimeout = 30 * time.Second
 
 // recordPeerLogs sends each step's load to the peers, and stores the resulting log entries in the step.
-func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) error {
+func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*loadStep) error {
 	peers := w.Topology.Regions[1:]
 	var addresses []string
 	for _, peer := range peers {
@@ -39,7 +39,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 	read := crdt.Vector{}
 	for i, s := range steps {
 		w.Logf("recording the logs of the peers: step %d of %d", i+1, len(steps))
-		result, err := s.generate(ctx, w, s.seed, 0, addresses...)
+		result, err := s.runLoadGenerator(ctx, w, s.seed, 0, addresses...)
 		if err != nil {
 			return err
 		}
@@ -49,13 +49,13 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		s.recorded = map[string]recordedLog{}
+		s.recordedPeerLogs = map[string]recordedLog{}
 		for _, peer := range peers {
 			entries, err := readLog(ctx, peer, read)
 			if err != nil {
 				return fmt.Errorf("read the log of %s: %w", peer.Name, err)
 			}
-			s.recorded[peer.Name] = recordedLog{result.StartedAt, entries}
+			s.recordedPeerLogs[peer.Name] = recordedLog{result.StartedAt, entries}
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) err
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	link, err := dial(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS})
+	link, err := dialStream(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS})
 	if err != nil {
 		return nil, err
 	}
@@ -110,8 +110,8 @@ func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 	}
 }
 
-// dial connects to a region's stream, and waits for the connection.
-func dial(ctx context.Context, cfg stream.PeerConfig) (*stream.Peer, error) {
+// dialStream connects to a region's stream, and waits for the connection.
+func dialStream(ctx context.Context, cfg stream.PeerConfig) (*stream.Peer, error) {
 	cfg.Logger = slog.New(slog.DiscardHandler)
 	link, err := stream.Dial(cfg)
 	if err != nil {

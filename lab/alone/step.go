@@ -16,22 +16,22 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// step is one period of load at a fixed rate, with its measurements.
-type step struct {
-	Rate     float64       `json:"rate"` // writes per second over all regions
-	Routed   bool          `json:"routed"`
-	Round    int           `json:"round"` // round 0 is the warm-up
-	Duration time.Duration `json:"duration_ns"`
+// loadStep is one period of load at a fixed rate, with its measurements.
+type loadStep struct {
+	Rate      float64       `json:"rate"` // writes per second over all regions
+	ViaRouter bool          `json:"routed"`
+	Round     int           `json:"round"` // round 0 is the warm-up
+	Duration  time.Duration `json:"duration_ns"`
 
-	Load     *measure.Report          `json:"load"`
-	Priority bool                     `json:"priority"` // whether the region's processes and clients had raised scheduling priority
-	CPU      map[string]time.Duration `json:"cpu_ns"`
-	Elapsed  time.Duration            `json:"took_ns"` // wall time over which CPU was measured
-	Playback playbackStats            `json:"played"`
-	Metrics  regionMetrics            `json:"seen"`
+	LoadReport        *measure.Report          `json:"load"`
+	HadRaisedPriority bool                     `json:"priority"` // whether the region's processes and clients had raised scheduling priority
+	CPUByProcess      map[string]time.Duration `json:"cpu_ns"`
+	Elapsed           time.Duration            `json:"took_ns"` // wall time over which CPU was measured
+	Playback          playbackStats            `json:"played"`
+	Metrics           regionMetrics            `json:"seen"`
 
-	seed     uint64
-	recorded map[string]recordedLog // log to replay for each peer
+	seed             uint64
+	recordedPeerLogs map[string]recordedLog // log to replay for each peer
 }
 
 // playbackStats summarises the log entries that the fake peers replayed during one period of load.
@@ -43,13 +43,13 @@ type playbackStats struct {
 
 // regionMetrics holds values from the region's /metrics for one period of load.
 type regionMetrics struct {
-	Entries       float64 `json:"entries"`             // entries of the region's own log that it published to its peers
-	VisibilityP99 float64 `json:"visible_p99_seconds"` // p99 seconds from a fake peer's commit until the region applied it, including link latency
+	EntriesShipped          float64 `json:"entries"`             // entries of the region's own log that it published to its peers
+	VisibilityLagP99Seconds float64 `json:"visible_p99_seconds"` // p99 seconds from a fake peer's commit until the region applied it, including link latency
 }
 
-// generate runs the load generator against addresses. Each address gets the step's write rate divided by the number of
+// runLoadGenerator runs the load generator against addresses. Each address gets the step's write rate divided by the number of
 // regions. The argument reads is the percentage of reads. All calls use the same keys.
-func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, reads int, addresses ...string) (*gen.Result, error) {
+func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, seed uint64, reads int, addresses ...string) (*gen.Result, error) {
 	writes := s.Rate * float64(len(addresses)) / float64(len(w.Topology.Regions))
 	flags := []string{
 		"-rate", fmt.Sprint(writes * 100 / float64(100-reads)), "-reads", fmt.Sprint(reads),
@@ -58,11 +58,11 @@ func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, r
 	for _, address := range addresses {
 		flags = append(flags, "-target", "http://"+address)
 	}
-	return w.RunGenerator(ctx, func(_ int, first bool) { s.Priority = s.Priority && first }, flags...)
+	return w.RunGenerator(ctx, func(_ int, first bool) { s.HadRaisedPriority = s.HadRaisedPriority && first }, flags...)
 }
 
 // measure runs the step's load and records its metrics. It waits until the region has applied all replayed log entries.
-func (s *step) measure(ctx context.Context, w *experiment.World, players []*player) error {
+func (s *loadStep) measure(ctx context.Context, w *experiment.World, players []*fakePeer) error {
 	region := w.Regions[regionUnderTest(w.Topology).Name]
 	before, err := meter.Metrics(region)
 	if err != nil {
@@ -76,11 +76,11 @@ func (s *step) measure(ctx context.Context, w *experiment.World, players []*play
 	}
 	after, err := meter.Metrics(region)
 	const entries = "pangea_shipper_entries_total"
-	s.Metrics = regionMetrics{after.Sum(entries, nil) - before.Sum(entries, nil), visibility(after).Since(visibility(before)).Quantile(0.99)}
+	s.Metrics = regionMetrics{after.Sum(entries, nil) - before.Sum(entries, nil), visibilityLagHistogram(after).Since(visibilityLagHistogram(before)).Quantile(0.99)}
 	return err
 }
 
-func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
+func visibilityLagHistogram(metrics scrape.Metrics) (h scrape.Histogram) {
 	for _, m := range metrics["pangea_visibility_lag_seconds"].GetMetric() {
 		h.Add(m.GetHistogram())
 	}
@@ -88,26 +88,26 @@ func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
 }
 
 // measureCPU runs the load and records the CPU time of all processes.
-func (s *step) measureCPU(ctx context.Context, w *experiment.World, players []*player) error {
+func (s *loadStep) measureCPU(ctx context.Context, w *experiment.World, players []*fakePeer) error {
 	pids, err := w.Processes.Pids()
 	if err != nil {
 		return err
 	}
-	pids[playersProcess], s.Priority = os.Getpid(), true
+	pids[fakePeersProcessName], s.HadRaisedPriority = os.Getpid(), true
 	for _, part := range processesOf(regionUnderTest(w.Topology).Name) {
 		if pids[part] == 0 {
 			return fmt.Errorf("%s has ended", part)
 		}
-		s.Priority = experiment.RaisePriority(pids[part]) && s.Priority
+		s.HadRaisedPriority = experiment.RaisePriority(pids[part]) && s.HadRaisedPriority
 	}
 	var result *gen.Result
 	begun := time.Now()
-	s.CPU, err = meter.CPUByProcess(ctx, pids, func() (err error) {
-		result, err = s.load(ctx, w, players)
+	s.CPUByProcess, err = meter.CPUByProcess(ctx, pids, func() (err error) {
+		result, err = s.replayAndSendLoad(ctx, w, players)
 		return err
 	})
 	if err == nil {
-		s.Elapsed, s.Load, s.CPU[clientsProcess] = time.Since(begun), result.Report, result.GeneratorCPUTime
+		s.Elapsed, s.LoadReport, s.CPUByProcess[clientsProcessName] = time.Since(begun), result.Report, result.GeneratorCPUTime
 	}
 	return err
 }
@@ -118,25 +118,25 @@ func processesOf(region string) []string {
 }
 
 // The names under which CPUByProcess lists the CPU time of the fake peers and of the load generator.
-const playersProcess, clientsProcess = "players", "clients"
+const fakePeersProcessName, clientsProcessName = "players", "clients"
 
-// load replays the recorded logs while the region's clients send their operations.
-func (s *step) load(ctx context.Context, w *experiment.World, players []*player) (result *gen.Result, err error) {
+// replayAndSendLoad replays the recorded logs while the region's clients send their operations.
+func (s *loadStep) replayAndSendLoad(ctx context.Context, w *experiment.World, players []*fakePeer) (result *gen.Result, err error) {
 	all, ctx := errgroup.WithContext(ctx)
 	late := make([][]time.Duration, len(players))
 	for i, p := range players {
-		s.Playback.Events += s.recorded[p.name].events()
+		s.Playback.Events += s.recordedPeerLogs[p.name].eventCount()
 		all.Go(func() (err error) {
-			late[i], err = p.play(ctx, s.recorded[p.name])
+			late[i], err = p.replayLog(ctx, s.recordedPeerLogs[p.name])
 			return err
 		})
 	}
 	address := regionUnderTest(w.Topology).HTTP
-	if s.Routed {
+	if s.ViaRouter {
 		address = regionUnderTest(w.Topology).Router
 	}
 	all.Go(func() (err error) {
-		result, err = s.generate(ctx, w, s.seed+1, 50, address)
+		result, err = s.runLoadGenerator(ctx, w, s.seed+1, 50, address)
 		return err
 	})
 	err = all.Wait()

@@ -19,9 +19,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// withPlayers replaces the peer regions with fake peers, and calls do once the region under test treats them as
+// withFakePeers replaces the peer regions with fake peers, and calls do once the region under test treats them as
 // healthy. The peers must start as real regions, because a new cluster needs their votes in its first election.
-func withPlayers(ctx context.Context, w *experiment.World, do func(context.Context, []*player) error) error {
+func withFakePeers(ctx context.Context, w *experiment.World, do func(context.Context, []*fakePeer) error) error {
 	dir, err := os.MkdirTemp("", "pangea-alone-")
 	if err != nil {
 		return err
@@ -30,21 +30,21 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	all, ctx := errgroup.WithContext(ctx)
-	var players []*player
+	var players []*fakePeer
 	for _, peer := range w.Topology.Regions[1:] {
 		p, err := replacePeer(ctx, w, peer, filepath.Join(dir, peer.Name))
 		if err != nil {
 			stop()
 			return errors.Join(fmt.Errorf("replace %s by a player: %w", peer.Name, err), all.Wait())
 		}
-		defer p.server.Close()
+		defer p.streamServer.Close()
 		players = append(players, p)
 		all.Go(func() error { return p.sendReports(ctx) })
-		all.Go(func() error { return p.listen(ctx, w.Topology) })
+		all.Go(func() error { return p.followRegion(ctx, w.Topology) })
 	}
 	all.Go(func() error {
 		defer stop()
-		if err := finishSwap(ctx, w); err != nil {
+		if err := finishPeerReplacement(ctx, w); err != nil {
 			return err
 		}
 		return do(ctx, players)
@@ -52,15 +52,15 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 	return all.Wait()
 }
 
-// finishSwap kills the routers and databases of the replaced peers, and checks that the region under test treats the
+// finishPeerReplacement kills the routers and databases of the replaced peers, and checks that the region under test treats the
 // fake peers as healthy.
-func finishSwap(ctx context.Context, w *experiment.World) error {
+func finishPeerReplacement(ctx context.Context, w *experiment.World) error {
 	for _, peer := range w.Topology.Regions[1:] {
 		if err := errors.Join(w.Processes.Kill("router-"+peer.Name), w.Processes.Kill("postgres-"+peer.Name)); err != nil {
 			return err
 		}
 	}
-	if why := diagnosePlayers(ctx, w); why != "" {
+	if why := diagnoseFakePeers(ctx, w); why != "" {
 		return errors.New("the region does not accept the players as its peers: " + why)
 	}
 	return nil
@@ -68,8 +68,8 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 
 // replacePeer kills peer right after its next status report, and starts a fake peer that continues from that report.
 // The switch must take less than position.FailoverTimeout, or the region under test would start an election.
-func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
-	last, err := nextReport(ctx, peer)
+func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*fakePeer, error) {
+	last, err := awaitStatusReport(ctx, peer)
 	if err != nil {
 		return nil, err
 	}
@@ -87,14 +87,14 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Checksums = map[crdt.Origin]region.Checksum{}
-	return &player{name: peer.Name, server: server, reportNow: make(chan struct{}, 1), report: last}, nil
+	return &fakePeer{name: peer.Name, streamServer: server, reportNow: make(chan struct{}, 1), nextReport: last}, nil
 }
 
-func nextReport(ctx context.Context, of topology.Region) (region.Report, error) {
+func awaitStatusReport(ctx context.Context, of topology.Region) (region.Report, error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	reports := make(chan region.Report)
-	link, err := dial(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
+	link, err := dialStream(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
 		select {
 		case reports <- r:
 		default:
@@ -112,11 +112,11 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 	}
 }
 
-// listen receives the status reports and the log of the region under test over the simulated network link, until ctx
+// followRegion receives the status reports and the log of the region under test over the simulated network link, until ctx
 // ends.
-func (p *player) listen(ctx context.Context, world *topology.Topology) error {
+func (p *fakePeer) followRegion(ctx context.Context, world *topology.Topology) error {
 	name := regionUnderTest(world).Name
-	link, err := dial(ctx, stream.PeerConfig{LocalRegion: p.name, PeerRegion: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
+	link, err := dialStream(ctx, stream.PeerConfig{LocalRegion: p.name, PeerRegion: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.receiveReport})
 	if err != nil {
 		return err
 	}
@@ -134,9 +134,9 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	}
 }
 
-// diagnosePlayers returns "" if the region under test treats the fake peers as healthy, and otherwise describes the
+// diagnoseFakePeers returns "" if the region under test treats the fake peers as healthy, and otherwise describes the
 // symptom.
-func diagnosePlayers(ctx context.Context, w *experiment.World) string {
+func diagnoseFakePeers(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.Add("alone", 1)
@@ -160,7 +160,7 @@ func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 }
 
 // awaitApplied waits until the region under test has applied all log entries that the fake peers have published.
-func awaitApplied(ctx context.Context, w *experiment.World, players []*player) error {
+func awaitApplied(ctx context.Context, w *experiment.World, players []*fakePeer) error {
 	played := crdt.Vector{}
 	for _, p := range players {
 		r := p.currentReport()

@@ -12,9 +12,9 @@ import (
 // segments.
 const writesPerSegment, maxSegments = 10_000, 120
 
-// recycleWAL preallocates WAL segments, as if the region's database had run for half an hour. Until its first
+// preallocateWAL preallocates WAL segments, as if the region's database had run for half an hour. Until its first
 // checkpoint finishes, a new database creates each segment during a commit, which then takes 15 to 20 ms.
-func recycleWAL(ctx context.Context, w *experiment.World, steps []*step) error {
+func preallocateWAL(ctx context.Context, w *experiment.World, steps []*loadStep) error {
 	db, err := w.Databases.OpenDatabase(regionUnderTest(w.Topology).Name)
 	if err != nil {
 		return err
