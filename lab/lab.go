@@ -34,7 +34,7 @@ import (
 func Experiments() experiment.Suite {
 	return experiment.Suite{
 		latency.Experiment(), alone.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
-		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), records.Experiment(),
+		away.Failback(), away.Failover(), away.OwnerFailover(), members.Experiment(), away.DataLoss(), residency.Experiment(), records.Experiment(),
 		once.Experiment(), sale.Experiment(), erasure.Experiment(), watchers.Experiment(), lag.Experiment(), soak.Experiment(),
 		catchup.Experiment(), scale.Experiment(), pglogical.Experiment(),
 	}

@@ -60,8 +60,8 @@ func randomOutage(seed uint64, i int, fault string, regions ...string) Outage {
 	return Outage{Fault: fault, Region: regions[r.IntN(len(regions))], FaultDelay: between(minFaultDelay, maxFaultDelay), Downtime: between(minDowntime, maxDowntime)}
 }
 
-// faults returns the valid values of Outage.Fault.
-func faults() []string { return []string{"kill", "cut", "pause", "database", "destroy", "stop"} }
+// faultNames returns the valid values of Outage.Fault.
+func faultNames() []string { return []string{"kill", "cut", "pause", "database", "destroy", "stop"} }
 
 func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 	words := []string{a.Region}
@@ -145,9 +145,9 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 	return err
 }
 
-// longestGap returns the longest time without a successful response during the outage's load, and the highest latency
+// longestResponseGap returns the longest time without a successful response during the outage's load, and the highest latency
 // of a successful operation. It considers only the operations that match selects.
-func (a *Outage) longestGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
+func (a *Outage) longestResponseGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
 	begun, end := int64(a.LoadStart.Sub(h.StartedAt)), int64(a.LoadEnd.Sub(h.StartedAt))
 	responses := []int64{begun, end}
 	for i := range h.Records {

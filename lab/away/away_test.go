@@ -36,7 +36,7 @@ func TestAbsence_Silence(t *testing.T) {
 	eu := func(r *history.Record) bool { return r.Target == "eu" }
 	for _, c := range []struct{ started, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
 		a := Outage{LoadStart: h.StartedAt.Add(c.started * time.Second), LoadEnd: h.StartedAt.Add(c.end * time.Second)}
-		if silent, waited := a.longestGap(h, eu); silent != c.want*time.Second || waited > 17 {
+		if silent, waited := a.longestResponseGap(h, eu); silent != c.want*time.Second || waited > 17 {
 			t.Errorf("from %d s to %d s there was no response for %v, and waited for %v; want %d s, and 17 ns at most", c.started, c.end, silent, waited, c.want)
 		}
 	}

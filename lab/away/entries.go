@@ -16,11 +16,11 @@ import (
 
 // survivorState records which log entries the surviving regions had stored when another region failed.
 type survivorState struct {
-	stored crdt.Vector // element-wise maximum of the version vectors that the surviving regions had stored
-	last   []entry     // the newest entry that each surviving region had stored from each log of the failed region
+	storedVector crdt.Vector // element-wise maximum of the version vectors that the surviving regions had stored
+	lastEntries  []logEntry  // the newest entry that each surviving region had stored from each log of the failed region
 }
 
-type entry struct {
+type logEntry struct {
 	log     crdt.Origin
 	seq     uint64
 	payload []byte
@@ -42,37 +42,37 @@ func (e EntryComparison) String() string {
 	return fmt.Sprintf("%d missing, %d of %d with another content", e.Missing, e.Changed, e.Compared)
 }
 
-func survivorsOf(w *experiment.World, lost string) (s survivorState, err error) {
-	s.stored = crdt.Vector{}
+func readSurvivorState(w *experiment.World, lost string) (s survivorState, err error) {
+	s.storedVector = crdt.Vector{}
 	for _, name := range w.Topology.Peers(lost) {
 		stored, err := meter.Stored(w.Regions[name])
 		if err != nil {
 			return s, fmt.Errorf("ask %s: %w", name, err)
 		}
-		s.stored.Join(stored)
+		s.storedVector.Join(stored)
 		for log, seq := range meter.FilterByRegion(stored, lost) {
 			payload, err := readEntry(w, name, log, seq)
 			if err != nil {
 				return s, err
 			}
 			if payload != nil {
-				s.last = append(s.last, entry{log, seq, payload})
+				s.lastEntries = append(s.lastEntries, logEntry{log, seq, payload})
 			}
 		}
 	}
 	return s, nil
 }
 
-// compare checks that each of regions has applied every log entry that the surviving regions had stored. It also
+// compareWithRegions checks that each of regions has applied every log entry that the surviving regions had stored. It also
 // compares the bytes of the saved entries with each region's copy, if the region still retains one.
-func (s survivorState) compare(w *experiment.World, regions []string) (found EntryComparison, err error) {
+func (s survivorState) compareWithRegions(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
 		applied, err := w.Applied(name)
 		if err != nil {
 			return found, err
 		}
-		found.Missing += applied.Missing(s.stored)
-		for _, e := range s.last {
+		found.Missing += applied.Missing(s.storedVector)
+		for _, e := range s.lastEntries {
 			payload, err := readEntry(w, name, e.log, e.seq)
 			if err != nil {
 				return found, err
@@ -88,12 +88,12 @@ func (s survivorState) compare(w *experiment.World, regions []string) (found Ent
 	return found, nil
 }
 
-// corrupted returns a copy of the state with a nonexistent log entry and altered payloads. It is the input of a
+// corruptedCopy returns a copy of the state with a nonexistent log entry and altered payloads. It is the input of a
 // self-test: compareWithRegions must detect both defects.
-func (s survivorState) corrupted() survivorState {
-	p := survivorState{stored: crdt.Vector{{Region: "planted"}: 1}}
-	for _, e := range s.last {
-		p.last = append(p.last, entry{e.log, e.seq, append(slices.Clone(e.payload), 0)})
+func (s survivorState) corruptedCopy() survivorState {
+	p := survivorState{storedVector: crdt.Vector{{Region: "planted"}: 1}}
+	for _, e := range s.lastEntries {
+		p.lastEntries = append(p.lastEntries, logEntry{e.log, e.seq, append(slices.Clone(e.payload), 0)})
 	}
 	return p
 }

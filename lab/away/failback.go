@@ -68,24 +68,24 @@ func Failback() experiment.Experiment {
 // FailbackResult holds the measurements of one outage and recovery of the victim region.
 type FailbackResult struct {
 	Outage
-	Readiness         bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
-	EntriesBeforeKill uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
-	Changes           measure.LatencyRow      `json:"changes"`       // writes in the other regions during the outage
-	Backlog           uint64                  `json:"lacked_entries"`
-	CatchUpTime       time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
-	Missing           []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
-	Reads             Reads                   `json:"reads"`
-	Check             *experiment.CheckResult `json:"told"`
+	ReadinessGuardOn   bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
+	EntriesBeforeKill  uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
+	WritesDuringOutage measure.LatencyRow      `json:"changes"`       // writes in the other regions during the outage
+	BacklogEntries     uint64                  `json:"lacked_entries"`
+	CatchUpTime        time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
+	BacklogOverTime    []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
+	Reads              RecoveryReadStats       `json:"reads"`
+	HistoryCheck       *experiment.CheckResult `json:"told"`
 
-	target crdt.Vector // vector that the other regions had applied when the victim restarted
+	catchUpTarget crdt.Vector // vector that the other regions had applied when the victim restarted
 }
 
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
-	f = &FailbackResult{Readiness: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victim, FaultDelay: 3 * time.Second}}
+	f = &FailbackResult{ReadinessGuardOn: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victimRegion, FaultDelay: 3 * time.Second}}
 	load := w.LoadConfig("failback", workload.DefaultMix)
-	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		n := 12 * w.Int("subjects")
-		if _, err := recording.Send(ctx, updateLoad(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
+		if _, err := recording.Send(ctx, overwriteLoadConfig(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victimRegion)); err != nil {
 			return err
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
@@ -95,14 +95,14 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 		return err
 	})
 	if err == nil {
-		f.Reads, err = f.countReads(f.Check.History)
+		f.Reads, err = f.countReads(f.HistoryCheck.History)
 	}
 	return f, err
 }
 
-// updateLoad returns a load of n writes, spread over the given duration and sent directly to regions. The flag
+// overwriteLoadConfig returns a load of n writes, spread over the given duration and sent directly to regions. The flag
 // -subjects sets the number of keys.
-func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
+func overwriteLoadConfig(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
 	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.KeysPerClass, load.Workload.ReadPercent = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.ZipfExponent = 1.01 // a low exponent spreads the writes over many keys
@@ -114,26 +114,26 @@ func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, r
 // runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
 // recovers.
 func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, recording experiment.Recording) error {
-	before, err := w.Applied(victim)
+	before, err := w.Applied(victimRegion)
 	if err != nil {
 		return err
 	}
 	if err := f.inject(ctx, w); err != nil {
 		return err
 	}
-	others := w.Topology.Peers(victim)
+	others := w.Topology.Peers(victimRegion)
 	had, err := w.AppliedByAny(others...)
 	if err != nil {
 		return err
 	}
-	f.EntriesBeforeKill = before.Missing(meter.FilterByRegion(had, victim))
-	w.Logf("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
-	changed, err := recording.Send(ctx, updateLoad(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
+	f.EntriesBeforeKill = before.Missing(meter.FilterByRegion(had, victimRegion))
+	w.Logf("%s is killed; for %v the others change %d subjects", victimRegion, w.Duration("away"), w.Int("subjects"))
+	changed, err := recording.Send(ctx, overwriteLoadConfig(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {
 		return err
 	}
-	f.Changes = changed.Report.Total
-	if f.target, err = w.AppliedByAny(others...); err != nil {
+	f.WritesDuringOutage = changed.Report.Total
+	if f.catchUpTarget, err = w.AppliedByAny(others...); err != nil {
 		return err
 	}
 	_, err = recording.SendDuring(ctx, func(ctx context.Context) error {
@@ -141,7 +141,7 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, rec
 		both.Go(func() error { return f.trackCatchUp(ctx, w, had) })
 		both.Go(func() error { return f.heal(ctx) })
 		return both.Wait()
-	}, readLoad(w))
+	}, readOnlyLoadConfig(w))
 	return err
 }
 
@@ -152,20 +152,20 @@ const catchUpTimeout, pollInterval = 2 * time.Minute, 20 * time.Millisecond
 // version vector that the other regions had applied when the region was killed.
 func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
-	f.Backlog = had.Missing(f.target)
+	f.BacklogEntries = had.Missing(f.catchUpTarget)
 	err := experiment.PollUntil(ctx, catchUpTimeout, pollInterval, func() (bool, error) {
-		now, err := w.Applied(victim)
+		now, err := w.Applied(victimRegion)
 		if err != nil {
 			return false, nil
 		}
 		now.Join(had) // the region reports an empty vector until it has opened its database
-		missing := now.Missing(f.target)
+		missing := now.Missing(f.catchUpTarget)
 		f.CatchUpTime = time.Since(begun)
-		f.Missing = append(f.Missing, trend.Point{At: f.CatchUpTime.Seconds(), Value: float64(missing)})
+		f.BacklogOverTime = append(f.BacklogOverTime, trend.Point{At: f.CatchUpTime.Seconds(), Value: float64(missing)})
 		return missing == 0, nil
 	})
 	if err != nil {
-		return fmt.Errorf("%s lacks some of %d entries %v after its start: %w", victim, f.Backlog, time.Since(begun).Round(time.Millisecond), err)
+		return fmt.Errorf("%s lacks some of %d entries %v after its start: %w", victimRegion, f.BacklogEntries, time.Since(begun).Round(time.Millisecond), err)
 	}
 	return nil
 }
@@ -175,7 +175,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Title: "A region comes back",
 		Description: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
 			"overwrite profiles and raise counters. It is started under reads of all that, at its own address and by the router near it. "+
-			"Stale: it responds, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victim, rate),
+			"Stale: it responds, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victimRegion, rate),
 		Figures: findings,
 	}
 	back := report.Table{Header: []string{"readiness guard", "lacked entries", "first response after s", "ready after s", "had all after s", "entries/s"}}
@@ -185,39 +185,39 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 	}
 	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.ClassNames(workload.DefaultClasses())...)}
 	left := experiment.PropertiesTable("readiness guard")
-	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
+	chart := report.Chart{Title: "Entries that " + victimRegion + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
-		guard := report.OnOff(f.Readiness)
-		back.Add(guard, f.Backlog, seconds(f.Reads.TimeToFirstRead.Seconds(), f.RecoveryTime.Seconds(), f.CatchUpTime.Seconds()), fmt.Sprintf("%.0f", float64(f.Backlog)/max(f.CatchUpTime.Seconds(), 1e-9)))
+		guard := report.OnOff(f.ReadinessGuardOn)
+		back.Add(guard, f.BacklogEntries, formatSeconds(f.Reads.TimeToFirstRead.Seconds(), f.RecoveryTime.Seconds(), f.CatchUpTime.Seconds()), fmt.Sprintf("%.0f", float64(f.BacklogEntries)/max(f.CatchUpTime.Seconds(), 1e-9)))
 		for i, a := range []ReadCounts{f.Reads.DuringCatchUp, f.Reads.AfterCatchUp} {
 			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.ServedElsewhere, a.NoResponse)
 		}
 		row := []any{guard}
 		for _, class := range workload.DefaultClasses() {
-			row = append(row, f.Reads.Stale[class])
+			row = append(row, f.Reads.StaleByClass[class])
 		}
 		stale.Add(row)
-		f.Check.AddTo(&left, guard)
-		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
+		f.HistoryCheck.AddTo(&left, guard)
+		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.Writes += uint64(f.Check.SumProperties("counters", "tags", "registers").Checked)
-		f.claim(r.Group("readiness guard " + guard + ": "))
+		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		f.addAssertions(r.Group("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
 	return r
 }
 
-func (f *FailbackResult) claim(of report.ClaimGroup) {
+func (f *FailbackResult) addAssertions(of report.ClaimGroup) {
 	of.Claim(f.EntriesBeforeKill > 0, "it had taken writes of the load when it was killed", "%d entries", f.EntriesBeforeKill)
-	if f.Readiness {
-		of.Headline().Claim(f.Reads.asExpected(true), "a recovering region serves no stale read", "%s", f.Reads)
+	if f.ReadinessGuardOn {
+		of.Headline().Claim(f.Reads.matchGuardSetting(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.Headline().ClaimTiming(f.Reads.asExpected(false), "a recovering region serves some stale reads", "%s", f.Reads)
+		of.Headline().ClaimTiming(f.Reads.matchGuardSetting(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.Headline().ClaimTiming(f.Backlog > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Backlog, f.CatchUpTime.Seconds())
-	of.ClaimTiming(f.Changes.SuccessCount == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.SuccessCount, f.Changes.Count)
-	left := f.Check.SumProperties("counters", "tags", "registers")
+	of.Headline().ClaimTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
+	of.ClaimTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
+	left := f.HistoryCheck.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
-	of.Claim(f.Check.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Check.SelfTestFailure, "true"))
-	of.ClaimConverged(f.Check.Difference)
+	of.Claim(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
+	of.ClaimConverged(f.HistoryCheck.Difference)
 }

@@ -20,9 +20,9 @@ import (
 func returns() []*FailbackResult {
 	whole := func(guard bool) *FailbackResult {
 		return &FailbackResult{
-			Readiness: guard, EntriesBeforeKill: 30, Changes: measure.LatencyRow{Count: 100, SuccessCount: 100}, Check: flawless(),
-			Backlog: 900, CatchUpTime: 2 * time.Second, Missing: []trend.Point{{At: 1, Value: 900}, {At: 2}},
-			Reads: Reads{TimeToFirstRead: time.Second, DuringCatchUp: ReadCounts{Served: 8, Refused: 10, NoResponse: 5}, AfterCatchUp: ReadCounts{Served: 50}},
+			ReadinessGuardOn: guard, EntriesBeforeKill: 30, WritesDuringOutage: measure.LatencyRow{Count: 100, SuccessCount: 100}, HistoryCheck: flawless(),
+			BacklogEntries: 900, CatchUpTime: 2 * time.Second, BacklogOverTime: []trend.Point{{At: 1, Value: 900}, {At: 2}},
+			Reads: RecoveryReadStats{TimeToFirstRead: time.Second, DuringCatchUp: ReadCounts{Served: 8, Refused: 10, NoResponse: 5}, AfterCatchUp: ReadCounts{Served: 50}},
 		}
 	}
 	on, off := whole(true), whole(false)
@@ -42,11 +42,11 @@ func TestFailback_Claims(t *testing.T) {
 		{func(_, off *FailbackResult) { off.Reads.DuringCatchUp.Stale = 0 }, []string{off + "a recovering region serves some stale reads"}},
 		{func(on, _ *FailbackResult) { on.CatchUpTime = 11 * time.Second }, []string{on + "a recovering region catches up within 10s"}},
 		{func(_, off *FailbackResult) { off.EntriesBeforeKill = 0 }, []string{off + "it had taken writes of the load when it was killed"}},
-		{func(_, off *FailbackResult) { off.Changes.SuccessCount-- }, []string{off + "every change is acknowledged"}},
-		{func(on, _ *FailbackResult) { on.Check.Properties[1].Violated = 1 }, []string{on + left}},
-		{func(_, off *FailbackResult) { off.Check.Properties[0].Violated = 1 }, []string{off + left}},
-		{func(_, off *FailbackResult) { off.Check.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
-		{func(_, off *FailbackResult) { off.Check.Difference = "eu differs" }, []string{off + "all regions converge"}},
+		{func(_, off *FailbackResult) { off.WritesDuringOutage.SuccessCount-- }, []string{off + "every change is acknowledged"}},
+		{func(on, _ *FailbackResult) { on.HistoryCheck.Properties[1].Violated = 1 }, []string{on + left}},
+		{func(_, off *FailbackResult) { off.HistoryCheck.Properties[0].Violated = 1 }, []string{off + left}},
+		{func(_, off *FailbackResult) { off.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
+		{func(_, off *FailbackResult) { off.HistoryCheck.Difference = "eu differs" }, []string{off + "all regions converge"}},
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
@@ -57,7 +57,7 @@ func TestFailback_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 	nothing := &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}
-	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{Readiness: true, Check: nothing}, {Check: nothing}}, 500))
+	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
 }
 
 // Only what the region itself serves may be stale: less than was there when it was started, by
@@ -73,19 +73,19 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 		})
 	}
 	add(-9, "us", "us", workload.Incr, measure.OK, 1, "us=1")
-	add(1, directEndpoint, victim, workload.Read, measure.Unavailable, 0, "")
+	add(1, directEndpoint, victimRegion, workload.Read, measure.Unavailable, 0, "")
 	add(1, routerEndpoint, "", workload.Read, measure.Unavailable, 0, "")
 	add(1, routerEndpoint, "us", workload.Read, measure.OK, 0, "")
-	add(2, directEndpoint, victim, workload.Read, measure.OK, 1, "us=1")
-	add(3, directEndpoint, victim, workload.Read, measure.OK, 0, "")
-	add(5, directEndpoint, victim, workload.Read, measure.OK, 1, "us=1")
-	f := &FailbackResult{Outage: Outage{HealedAt: started}, target: crdt.Vector{{Region: "us", Epoch: 1}: 1}, CatchUpTime: 4 * time.Second}
+	add(2, directEndpoint, victimRegion, workload.Read, measure.OK, 1, "us=1")
+	add(3, directEndpoint, victimRegion, workload.Read, measure.OK, 0, "")
+	add(5, directEndpoint, victimRegion, workload.Read, measure.OK, 1, "us=1")
+	f := &FailbackResult{Outage: Outage{HealedAt: started}, catchUpTarget: crdt.Vector{{Region: "us", Epoch: 1}: 1}, CatchUpTime: 4 * time.Second}
 	got, err := f.countReads(h)
-	want := Reads{
+	want := RecoveryReadStats{
 		TimeToFirstRead: 2 * time.Second,
 		DuringCatchUp:   ReadCounts{Served: 2, Stale: 1, Refused: 1, ServedElsewhere: 1, NoResponse: 1},
 		AfterCatchUp:    ReadCounts{Served: 1},
-		Stale:           map[workload.DataClass]int{workload.Counter: 1},
+		StaleByClass:    map[workload.DataClass]int{workload.Counter: 1},
 	}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Error(diff, err)
@@ -94,12 +94,12 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 
 // That no read is stale says nothing of a region that was not asked while it lacked some.
 func TestReads_ProveNothingOfARegionThatIsWhole(t *testing.T) {
-	whole := Reads{DuringCatchUp: ReadCounts{ServedElsewhere: 9, NoResponse: 9}, AfterCatchUp: ReadCounts{Served: 50}}
-	if whole.asExpected(true) || whole.asExpected(false) {
+	whole := RecoveryReadStats{DuringCatchUp: ReadCounts{ServedElsewhere: 9, NoResponse: 9}, AfterCatchUp: ReadCounts{Served: 50}}
+	if whole.matchGuardSetting(true) || whole.matchGuardSetting(false) {
 		t.Errorf("%s: that proves something", whole)
 	}
 	whole.DuringCatchUp.Refused = 1
-	if !whole.asExpected(true) {
+	if !whole.matchGuardSetting(true) {
 		t.Errorf("%s: that proves nothing", whole)
 	}
 }

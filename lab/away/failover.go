@@ -58,33 +58,33 @@ func Failover() experiment.Experiment {
 	}
 }
 
-// victim is the region that the failover and failback experiments kill.
-const victim = "eu"
+// victimRegion is the region that the failover and failback experiments kill.
+const victimRegion = "eu"
 
 // FailoverResult holds the results of all kills under one router policy.
 type FailoverResult struct {
-	Policy   string                  `json:"policy"`
-	Rounds   []FailoverRound         `json:"rounds"`
-	Outcomes map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
-	Writes   uint64                  `json:"writes"`   // number of successful writes
-	Check    *experiment.CheckResult `json:"told"`
+	RouterPolicy string                  `json:"policy"`
+	Rounds       []FailoverRound         `json:"rounds"`
+	Outcomes     map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
+	Writes       uint64                  `json:"writes"`   // number of successful writes
+	HistoryCheck *experiment.CheckResult `json:"told"`
 }
 
 // FailoverRound is the result of killing the region once. LongestResponseGap is the longest time in which clients near
 // that region got no successful response.
 type FailoverRound struct {
 	Outage
-	Gap time.Duration `json:"gap_ns"`
+	LongestResponseGap time.Duration `json:"gap_ns"`
 }
 
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
-	f = &FailoverResult{Policy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
-	load := w.LoadConfig("failover-"+f.Policy, workload.MixWithHandles)
-	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
-		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
+	f = &FailoverResult{RouterPolicy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
+	load := w.LoadConfig("failover-"+f.RouterPolicy, workload.MixWithHandles)
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+		bar := progress.Start(w.Out(), f.RouterPolicy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
-			f.Rounds[i].Outage = randomOutage(w.Seed(), i, "kill", victim)
+			f.Rounds[i].Outage = randomOutage(w.Seed(), i, "kill", victimRegion)
 			if err := awaitRoutedToVictim(ctx, w.Topology); err != nil {
 				return err
 			}
@@ -96,7 +96,7 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 		return nil
 	})
 	if err == nil {
-		f.analyseHistory(f.Check.History)
+		f.analyseHistory(f.HistoryCheck.History)
 	}
 	return f, err
 }
@@ -105,7 +105,7 @@ func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResul
 // counts the operations by outcome.
 func (f *FailoverResult) analyseHistory(h *history.History) {
 	for i := range f.Rounds {
-		f.Rounds[i].Gap, _ = f.Rounds[i].longestGap(h, func(r *history.Record) bool { return r.Target == victim })
+		f.Rounds[i].LongestResponseGap, _ = f.Rounds[i].longestResponseGap(h, func(r *history.Record) bool { return r.Target == victimRegion })
 	}
 	for i := range h.Records {
 		r := &h.Records[i]
@@ -116,13 +116,13 @@ func (f *FailoverResult) analyseHistory(h *history.History) {
 	}
 }
 
-// routerTimeout limits the wait for the router to fail back after the previous round.
-const routerTimeout = 30 * time.Second
+// routerFailbackTimeout limits the wait for the router to fail back after the previous round.
+const routerFailbackTimeout = 30 * time.Second
 
 // awaitRoutedToVictim waits until the victim's router uses the configured policy and routes to the victim. Killing a
 // region without clients would measure nothing.
 func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
-	r, err := t.Region(victim)
+	r, err := t.Region(victimRegion)
 	if err != nil {
 		return err
 	}
@@ -132,11 +132,11 @@ func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
 	}
 	defer c.Close()
 	var status struct{ Current, Policy string }
-	err = experiment.PollUntil(ctx, routerTimeout, 50*time.Millisecond, func() (bool, error) {
-		return c.Get("/router/status", &status) == nil && status.Current == victim && status.Policy == t.Router.Policy, nil
+	err = experiment.PollUntil(ctx, routerFailbackTimeout, 50*time.Millisecond, func() (bool, error) {
+		return c.Get("/router/status", &status) == nil && status.Current == victimRegion && status.Policy == t.Router.Policy, nil
 	})
 	if err != nil {
-		return fmt.Errorf("nobody would notice a kill: the clients near %s are at %q by policy %q, want at %s by %s: %w", victim, status.Current, status.Policy, victim, t.Router.Policy, err)
+		return fmt.Errorf("nobody would notice a kill: the clients near %s are at %q by policy %q, want at %s by %s: %w", victimRegion, status.Current, status.Policy, victimRegion, t.Router.Policy, err)
 	}
 	return nil
 }
@@ -146,7 +146,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		Title: "A region is killed under load",
 		Description: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
 			"Without a response: the longest time of the round in which no client near it had a successful response, whether that was the kill's or the return's. "+
-			"Return: from its start until it serves; it has caught up then.", victim, rate),
+			"Return: from its start until it serves; it has caught up then.", victimRegion, rate),
 		Figures: findings,
 	}
 	times := report.Table{Header: []string{"policy", "kills", "without a response: least s", "p50 s", "most s", "return: least s", "p50 s", "most s"}}
@@ -157,36 +157,36 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 	kept := experiment.PropertiesTable("policy")
 	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
-		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.Gap.Seconds() })
+		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.LongestResponseGap.Seconds() })
 		returns := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.RecoveryTime.Seconds() })
-		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Min, gaps.Median, gaps.Max), seconds(returns.Min, returns.Median, returns.Max))
-		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unknown])
-		curve := report.Curve{Name: f.Policy, ShowPoints: true}
+		times.Add(f.RouterPolicy, len(f.Rounds), formatSeconds(gaps.Min, gaps.Median, gaps.Max), formatSeconds(returns.Min, returns.Median, returns.Max))
+		counts.Add(f.RouterPolicy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unknown])
+		curve := report.Curve{Name: f.RouterPolicy, ShowPoints: true}
 		for i, k := range f.Rounds {
-			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.Gap.Seconds()})
+			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.LongestResponseGap.Seconds()})
 		}
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += f.Writes
-		f.Check.AddTo(&kept, f.Policy)
-		f.claim(r.Group(f.Policy+" routers: "), gaps)
+		f.HistoryCheck.AddTo(&kept, f.RouterPolicy)
+		f.addAssertions(r.Group(f.RouterPolicy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
 	return r
 }
 
-func (f *FailoverResult) claim(of report.ClaimGroup, gaps trend.Summary) {
+func (f *FailoverResult) addAssertions(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
-	c := f.Check.SumProperties("counters")
+	c := f.HistoryCheck.SumProperties("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
-	f.Check.ClaimNoViolations(of)
-	of.Claim(f.Check.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Check.SelfTestFailure, "so is a planted write of every class"))
-	of.ClaimConverged(f.Check.Difference)
+	f.HistoryCheck.ClaimNoViolations(of)
+	of.Claim(f.HistoryCheck.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "so is a planted write of every class"))
+	of.ClaimConverged(f.HistoryCheck.Difference)
 }
 
-// seconds formats times in seconds as table cells.
-func seconds(all ...float64) (cells []string) {
+// formatSeconds formats times in seconds as table cells.
+func formatSeconds(all ...float64) (cells []string) {
 	for _, s := range all {
 		cells = append(cells, fmt.Sprintf("%.2f", s))
 	}

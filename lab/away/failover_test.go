@@ -10,9 +10,9 @@ import (
 
 // kills are three, after which everything is as it should be.
 func kills() *FailoverResult {
-	f := &FailoverResult{Policy: "static", Check: flawless()}
+	f := &FailoverResult{RouterPolicy: "static", HistoryCheck: flawless()}
 	for _, gap := range []time.Duration{200 * time.Millisecond, 4 * time.Second, 300 * time.Millisecond} {
-		f.Rounds = append(f.Rounds, FailoverRound{Gap: gap})
+		f.Rounds = append(f.Rounds, FailoverRound{LongestResponseGap: gap})
 	}
 	return f
 }
@@ -29,25 +29,28 @@ func TestFailover_Claims(t *testing.T) {
 		want  string
 		spoil func(*FailoverResult)
 	}{
-		{half, func(f *FailoverResult) { f.Rounds[0].Gap = 2 * time.Second; f.Rounds[2].Gap = 3 * time.Second }},
-		{always, func(f *FailoverResult) { f.Rounds[1].Gap = 6 * time.Second }},
-		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Violated = 1 }},
-		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Checked = 0 }},
-		{noViolation, func(f *FailoverResult) { f.Check.Properties[1].Inconclusive = []string{"one"} }},
-		{counts, func(f *FailoverResult) { f.Check.Properties[0].Unknown = 100 }},
-		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Check.SelfTestFailure = "a lost increment" }},
-		{"all regions converge", func(f *FailoverResult) { f.Check.Difference = "they differ" }},
+		{half, func(f *FailoverResult) {
+			f.Rounds[0].LongestResponseGap = 2 * time.Second
+			f.Rounds[2].LongestResponseGap = 3 * time.Second
+		}},
+		{always, func(f *FailoverResult) { f.Rounds[1].LongestResponseGap = 6 * time.Second }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Violated = 1 }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Checked = 0 }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Inconclusive = []string{"one"} }},
+		{counts, func(f *FailoverResult) { f.HistoryCheck.Properties[0].Unknown = 100 }},
+		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.HistoryCheck.SelfTestFailure = "a lost increment" }},
+		{"all regions converge", func(f *FailoverResult) { f.HistoryCheck.Difference = "they differ" }},
 	} {
 		f := kills()
 		test.spoil(f)
 		reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
-	f.Check.Properties[0].Violated = 1
+	f.HistoryCheck.Properties[0].Violated = 1
 	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+noViolation)
 }
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Check: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{RouterPolicy: "static", HistoryCheck: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
 }

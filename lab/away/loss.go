@@ -33,17 +33,17 @@ For example: pangea exp loss -rounds 20 -seed 1, or pangea exp loss -short`
 
 // The values of the flag -fault. A killed region keeps its disks and must lose nothing; a destroyed region loses its
 // disks.
-const killed, destroyed = "killed", "destroyed"
+const faultKilled, faultDestroyed = "killed", "destroyed"
 
-// Loss returns the experiment that measures data loss when regions fail, with and without losing their disks.
-func Loss() experiment.Experiment {
+// DataLoss returns the experiment that measures data loss when regions fail, with and without losing their disks.
+func DataLoss() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "loss",
 		Usage: "kill and destroy regions under load, and check that nothing promised is missing",
 		Help:  lossHelp,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "rounds", Value: 20, Usage: "how many of each fault", Validator: experiment.AtLeast(1)},
-			&cli.StringSliceFlag{Name: "fault", Value: []string{killed, destroyed}, Usage: "what happens to a region: killed or destroyed; repeatable"},
+			&cli.StringSliceFlag{Name: "fault", Value: []string{faultKilled, faultDestroyed}, Usage: "what happens to a region: killed or destroyed; repeatable"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "operations per second on the routers"},
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
 			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(maxFaultDelay + maxDowntime)},
@@ -52,7 +52,7 @@ func Loss() experiment.Experiment {
 		SupportsRunningWorld: true,
 		Duration:             16 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			if err := validateLoss(l); err != nil {
+			if err := validateLossFlags(l); err != nil {
 				return err
 			}
 			var findings []*LossResult
@@ -62,7 +62,7 @@ func Loss() experiment.Experiment {
 					if err != nil {
 						return err
 					}
-					if findings = append(findings, f); f.Check.Difference != "" {
+					if findings = append(findings, f); f.HistoryCheck.Difference != "" {
 						break
 					}
 				}
@@ -76,11 +76,11 @@ func Loss() experiment.Experiment {
 	}
 }
 
-func validateLoss(l *experiment.Lab) error {
+func validateLossFlags(l *experiment.Lab) error {
 	names, region := l.BaseTopology().RegionNames(), l.String("region")
 	for _, fault := range l.StringSlice("fault") {
-		if fault != killed && fault != destroyed {
-			return fmt.Errorf("fault: %q: want %s or %s", fault, killed, destroyed)
+		if fault != faultKilled && fault != faultDestroyed {
+			return fmt.Errorf("fault: %q: want %s or %s", fault, faultKilled, faultDestroyed)
 		}
 	}
 	switch {
@@ -96,36 +96,36 @@ func validateLoss(l *experiment.Lab) error {
 
 // LossResult holds the results of all rounds with one kind of fault.
 type LossResult struct {
-	Fault  string                  `json:"fault"`
-	Rounds []LossRound             `json:"rounds"`
-	Acks   map[WriteKind]Acks      `json:"own_acks"` // writes that the failed regions acknowledged before their faults
-	Check  *experiment.CheckResult `json:"told"`
+	Fault        string                        `json:"fault"`
+	Rounds       []LossRound                   `json:"rounds"`
+	AckedWrites  map[WriteKind]AckedWriteStats `json:"own_acks"` // writes that the failed regions acknowledged before their faults
+	HistoryCheck *experiment.CheckResult       `json:"told"`
 
-	Unchecked int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
+	UncoveredCaseCount int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
 }
 
 // LossRound holds the results of one outage in the loss experiment.
 type LossRound struct {
 	Outage
-	ConvergenceTime time.Duration   `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
-	Difference      string          `json:"difference"` // how the regions differ after the round; empty if they are equal
-	Entries         EntryComparison `json:"entries"`
-	SelfTest        EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
-	Acks            Acks            `json:"own_acks"` // writes that the region acknowledged before the fault
+	ConvergenceTime    time.Duration   `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
+	StateDifference    string          `json:"difference"` // how the regions differ after the round; empty if they are equal
+	LogComparison      EntryComparison `json:"entries"`
+	SelfTestComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
+	AckedWrites        AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
 }
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *LossResult, err error) {
-	f = &LossResult{Fault: fault, Rounds: make([]LossRound, w.Int("rounds")), Acks: map[WriteKind]Acks{}}
+	f = &LossResult{Fault: fault, Rounds: make([]LossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}}
 	regions := w.Topology.RegionNames()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
 	}
 	w.LostDisks = map[string]bool{}
-	if fault == destroyed {
+	if fault == faultDestroyed {
 		w.LostDisks = nil
 	}
-	loads := lossLoads(w, fault)
-	f.Check, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.Recording) error {
+	loads := dataLossLoadConfigs(w, fault)
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -134,7 +134,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 				return err
 			}
 			bar.Step()
-			if f.Rounds[i].Difference != "" { // inject no more faults once the regions have diverged
+			if f.Rounds[i].StateDifference != "" { // inject no more faults once the regions have diverged
 				f.Rounds = f.Rounds[:i+1]
 				break
 			}
@@ -142,14 +142,14 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		return nil
 	})
 	if err == nil {
-		f.countAcks(f.Check.History, f.Check.LostWrites)
+		f.countAcks(f.HistoryCheck.History, f.HistoryCheck.LostWrites)
 	}
 	return f, err
 }
 
-// lossLoads returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
+// dataLossLoadConfigs returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
 // X-Ack: peer. Each direct load sends 50 writes per second to each region.
-func lossLoads(w *experiment.World, fault string) []gen.Config {
+func dataLossLoadConfigs(w *experiment.World, fault string) []gen.Config {
 	routers := w.LoadConfig("loss-"+fault, workload.MixWithHandles)
 	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Targets, alone.Regions, alone.Workload.ReadPercent = gen.RegionEndpoints(w.Topology), nil, 0
@@ -166,16 +166,16 @@ func (r *LossRound) run(ctx context.Context, w *experiment.World, recording expe
 	defer cancel()
 	var had survivorState
 	err := r.runUnderLoad(ctx, w, recording, i, func() (err error) {
-		if had, err = survivorsOf(w, r.Region); err == nil { // the self-test runs now, because peers retain all of a region's log while that region is down
-			r.SelfTest, err = had.corrupted().compare(w, w.Topology.Peers(r.Region))
+		if had, err = readSurvivorState(w, r.Region); err == nil { // the self-test runs now, because peers retain all of a region's log while that region is down
+			r.SelfTestComparison, err = had.corruptedCopy().compareWithRegions(w, w.Topology.Peers(r.Region))
 		}
 		return err
 	}, loads...)
 	if err != nil {
 		return err
 	}
-	r.Difference = w.Difference(ctx)
+	r.StateDifference = w.Difference(ctx)
 	r.ConvergenceTime = time.Since(r.HealedAt)
-	r.Entries, err = had.compare(w, w.Topology.RegionNames())
+	r.LogComparison, err = had.compareWithRegions(w, w.Topology.RegionNames())
 	return err
 }

@@ -14,11 +14,11 @@ import (
 
 // losses are an experiment of which every claim holds.
 func losses() *LossResult {
-	f := &LossResult{Fault: destroyed, Rounds: []LossRound{{SelfTest: EntryComparison{3, 2, 2}}}, Check: flawless(), Acks: map[WriteKind]Acks{}}
-	for _, k := range kinds() {
-		f.Acks[k] = Acks{Total: 2}
+	f := &LossResult{Fault: faultDestroyed, Rounds: []LossRound{{SelfTestComparison: EntryComparison{3, 2, 2}}}, HistoryCheck: flawless(), AckedWrites: map[WriteKind]AckedWriteStats{}}
+	for _, k := range allWriteKinds() {
+		f.AckedWrites[k] = AckedWriteStats{Total: 2}
 	}
-	f.Acks[WriteKind{workload.Tags, ackLocal}] = Acks{Total: 2, Lost: 1, OldestLostAge: 14600 * time.Microsecond}
+	f.AckedWrites[WriteKind{workload.Tags, ackLocal}] = AckedWriteStats{Total: 2, Lost: 1, OldestLostAge: 14600 * time.Microsecond}
 	return f
 }
 
@@ -30,17 +30,19 @@ func TestLoss_Claims(t *testing.T) {
 		spoil func(*LossResult)
 		want  []string
 	}{
-		{func(f *LossResult) { f.Check.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
-		{func(f *LossResult) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
-		{func(f *LossResult) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
-		{func(f *LossResult) { f.Rounds[0].SelfTest.Missing = 0 }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].SelfTest.Changed = 1 }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].SelfTest = EntryComparison{Missing: 3} }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.Check.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
-		{func(f *LossResult) { f.Check.SelfTestFailure = "a lost tag" }, []string{planted}},
-		{func(f *LossResult) { f.Acks[WriteKind{workload.Tags, ackLocal}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
+		{func(f *LossResult) { f.HistoryCheck.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *LossResult) { f.Rounds[0].LogComparison.Missing = 1 }, []string{entries}},
+		{func(f *LossResult) { f.Rounds[0].LogComparison.Changed = 1 }, []string{entries}},
+		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Missing = 0 }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Changed = 1 }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].SelfTestComparison = EntryComparison{Missing: 3} }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.HistoryCheck.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.UncoveredCaseCount = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
+		{func(f *LossResult) { f.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{planted}},
+		{func(f *LossResult) {
+			f.AckedWrites[WriteKind{workload.Tags, ackLocal}] = AckedWriteStats{2, 1, time.Second}
+		}, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
 		test.spoil(f)
@@ -50,14 +52,14 @@ func TestLoss_Claims(t *testing.T) {
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Check: &experiment.CheckResult{SelfTestFailure: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: faultDestroyed, HistoryCheck: &experiment.CheckResult{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.
 func TestLosses_Count(t *testing.T) {
 	begun := time.Now()
 	at := func(seconds int) time.Time { return begun.Add(time.Duration(seconds) * time.Second) }
-	f := &LossResult{Acks: map[WriteKind]Acks{}, Rounds: []LossRound{
+	f := &LossResult{AckedWrites: map[WriteKind]AckedWriteStats{}, Rounds: []LossRound{
 		{Outage: Outage{Region: "eu", LoadStart: at(0), InjectedAt: at(5)}},
 		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
@@ -68,13 +70,13 @@ func TestLosses_Count(t *testing.T) {
 		Header:  history.Header{StartedAt: begun, InitialLedgers: history.LedgersByRegion{"us": nil, "eu": nil}},
 		Records: []history.Record{of(1, "eu", ""), of(2, "eu", ackPeer), of(3, "us", ackPeer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", ackLocal)},
 	}, []audit.LostWrite{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
-	if first, second := f.Rounds[0].Acks, f.Rounds[1].Acks; first != (Acks{2, 1, 4 * time.Second}) || second != (Acks{Total: 1}) {
+	if first, second := f.Rounds[0].AckedWrites, f.Rounds[1].AckedWrites; first != (AckedWriteStats{2, 1, 4 * time.Second}) || second != (AckedWriteStats{Total: 1}) {
 		t.Errorf("got %+v and %+v", first, second)
 	}
-	if alone, both := f.Acks[WriteKind{workload.Tags, ackLocal}], f.Acks[WriteKind{workload.Tags, ackPeer}]; alone != (Acks{2, 1, 4 * time.Second}) || both != (Acks{Total: 1}) {
+	if alone, both := f.AckedWrites[WriteKind{workload.Tags, ackLocal}], f.AckedWrites[WriteKind{workload.Tags, ackPeer}]; alone != (AckedWriteStats{2, 1, 4 * time.Second}) || both != (AckedWriteStats{Total: 1}) {
 		t.Errorf("got %+v and %+v", alone, both)
 	}
-	if want := 2*2*5 - 2; f.Unchecked != want {
-		t.Errorf("%d kinds were not there, want %d", f.Unchecked, want)
+	if want := 2*2*5 - 2; f.UncoveredCaseCount != want {
+		t.Errorf("%d kinds were not there, want %d", f.UncoveredCaseCount, want)
 	}
 }

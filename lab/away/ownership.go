@@ -26,9 +26,9 @@ somebody waits for 1 s when a region is stopped, or if a history is not lineariz
 
 For example: pangea exp ownership, or pangea exp ownership -rounds 6`
 
-// Ownership returns the experiment that measures how long handles (unique names) are unavailable when the region that
+// OwnerFailover returns the experiment that measures how long handles (unique names) are unavailable when the region that
 // owns them fails.
-func Ownership() experiment.Experiment {
+func OwnerFailover() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "ownership",
 		Usage: "fail the regions that own handles, and measure the failover",
@@ -39,7 +39,7 @@ func Ownership() experiment.Experiment {
 		ShortFlags: map[string]string{"rounds": "6"},
 		Duration:   15 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			found, err := experiment.Measure(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwners)
+			found, err := experiment.Measure(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwnerFailover)
 			if err != nil {
 				return err
 			}
@@ -50,33 +50,33 @@ func Ownership() experiment.Experiment {
 
 // OwnershipResult holds the results of all rounds of the ownership experiment.
 type OwnershipResult struct {
-	Rounds  []OwnershipRound        `json:"rounds"`
-	Handles int                     `json:"handles"`
-	Writes  uint64                  `json:"writes"` // number of successful claims and releases of handles (unique names)
-	Check   *experiment.CheckResult `json:"told"`
+	Rounds       []OwnershipRound        `json:"rounds"`
+	HandleCount  int                     `json:"handles"`
+	Writes       uint64                  `json:"writes"` // number of successful claims and releases of handles (unique names)
+	HistoryCheck *experiment.CheckResult `json:"told"`
 }
 
 // OwnershipRound is one outage of a region that owns handles (unique names), and its effect on clients in other
 // regions.
 type OwnershipRound struct {
 	Outage
-	LongestGap time.Duration `json:"silent_ns"` // longest time in which no request succeeded for a handle (unique name) of the failed region
-	MaxLatency time.Duration `json:"waited_ns"` // highest latency of a successful request
+	LongestResponseGap time.Duration `json:"silent_ns"` // longest time in which no request succeeded for a handle (unique name) of the failed region
+	MaxLatency         time.Duration `json:"waited_ns"` // highest latency of a successful request
 }
 
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
 const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 
-func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
+func measureOwnerFailover(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
 	load.OpsPerSecond, load.Workload.ReleaseHandles = 150, true
-	f.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			home := w.Topology.RegionNames()[i%len(w.Topology.Regions)]
-			f.Rounds[i].Outage = Outage{Fault: faults()[i%len(faults())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
+			f.Rounds[i].Outage = Outage{Fault: faultNames()[i%len(faultNames())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
 			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err
@@ -91,7 +91,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 		return err
 	})
 	if err == nil {
-		f.analyseHistory(f.Check.History, w.Topology.Handles)
+		f.analyseHistory(f.HistoryCheck.History, w.Topology.Handles)
 	}
 	return f, err
 }
@@ -101,7 +101,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.HandleSharding) {
 	for i := range f.Rounds {
 		o := &f.Rounds[i]
-		o.LongestGap, o.MaxLatency = o.longestGap(h, func(r *history.Record) bool { return r.Class == workload.Handle && handles.Owner(r.Key) == o.Region })
+		o.LongestResponseGap, o.MaxLatency = o.longestResponseGap(h, func(r *history.Record) bool { return r.Class == workload.Handle && handles.Owner(r.Key) == o.Region })
 	}
 	asked := map[string]bool{}
 	for i := range h.Records {
@@ -114,7 +114,7 @@ func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Ha
 			f.Writes++
 		}
 	}
-	f.Handles = len(asked)
+	f.HandleCount = len(asked)
 }
 
 func ownershipRecord(f *OwnershipResult) *report.Record {
@@ -126,32 +126,32 @@ func ownershipRecord(f *OwnershipResult) *report.Record {
 		Figures: f, Writes: f.Writes,
 	}
 	times := report.Table{Header: []string{"fault", "regions", "without a response: least s", "p50 s", "most s", "longest wait of a client s"}}
-	for _, fault := range faults() {
+	for _, fault := range faultNames() {
 		if silent, waited := f.summarise(fault); silent.Count > 0 {
-			times.Add(fault, silent.Count, seconds(silent.Min, silent.Median, silent.Max, waited.Max))
+			times.Add(fault, silent.Count, formatSeconds(silent.Min, silent.Median, silent.Max, waited.Max))
 		}
 	}
 	r.Tables = []report.Table{times}
-	f.claim(r.Group("").Headline().Class(workload.Handle))
+	f.addAssertions(r.Group("").Headline().Class(workload.Handle))
 	return r
 }
 
-func (f *OwnershipResult) claim(of report.ClaimGroup) {
+func (f *OwnershipResult) addAssertions(of report.ClaimGroup) {
 	all, _ := f.summarise("")
 	of.ClaimTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
 	of.ClaimTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
 	if _, waited := f.summarise("stop"); waited.Count > 0 {
 		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
-	handles := f.Check.SumProperties("handles")
+	handles := f.HistoryCheck.SumProperties("handles")
 	of.Claim(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
-		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.Handles, handles.Checked, handles.Unknown)
-	of.ClaimConverged(f.Check.Difference)
+		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.HandleCount, handles.Checked, handles.Unknown)
+	of.ClaimConverged(f.HistoryCheck.Difference)
 }
 
-// summarise summarises LongestGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds
+// summarise summarises LongestResponseGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds
 // if fault is empty.
 func (f *OwnershipResult) summarise(fault string) (silent, waited trend.Summary) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o OwnershipRound) bool { return fault != "" && o.Fault != fault })
-	return trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.LongestGap.Seconds() }), trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.MaxLatency.Seconds() })
+	return trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.LongestResponseGap.Seconds() }), trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.MaxLatency.Seconds() })
 }

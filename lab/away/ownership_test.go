@@ -10,9 +10,9 @@ import (
 
 // owners are a round of each fault after which everything is as it should be.
 func owners() *OwnershipResult {
-	f := &OwnershipResult{Check: flawless()}
-	for _, fault := range faults() {
-		f.Rounds = append(f.Rounds, OwnershipRound{Outage: Outage{Fault: fault}, LongestGap: 2 * time.Second, MaxLatency: 900 * time.Millisecond})
+	f := &OwnershipResult{HistoryCheck: flawless()}
+	for _, fault := range faultNames() {
+		f.Rounds = append(f.Rounds, OwnershipRound{Outage: Outage{Fault: fault}, LongestResponseGap: 2 * time.Second, MaxLatency: 900 * time.Millisecond})
 	}
 	return f
 }
@@ -26,15 +26,15 @@ func TestOwnership_Claims(t *testing.T) {
 	}{
 		{"handles of a lost region fail over within 3 s (median)", func(f *OwnershipResult) {
 			for i := range f.Rounds {
-				f.Rounds[i].LongestGap = 4 * time.Second
+				f.Rounds[i].LongestResponseGap = 4 * time.Second
 			}
 		}},
-		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestGap = 11 * time.Second }},
+		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestResponseGap = 11 * time.Second }},
 		{"when a region is stopped, no client waits for more than 1 s", func(f *OwnershipResult) { f.Rounds[5].MaxLatency = 2 * time.Second }},
-		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Violated = 1 }},
-		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Inconclusive = []string{"one"} }},
-		{linearizable, func(f *OwnershipResult) { f.Check.Properties[3].Checked = 0 }},
-		{"all regions converge", func(f *OwnershipResult) { f.Check.Difference = "they differ" }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Violated = 1 }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Inconclusive = []string{"one"} }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Checked = 0 }},
+		{"all regions converge", func(f *OwnershipResult) { f.HistoryCheck.Difference = "they differ" }},
 	} {
 		f := owners()
 		test.spoil(f)
@@ -44,5 +44,5 @@ func TestOwnership_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Check: &experiment.CheckResult{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{HistoryCheck: &experiment.CheckResult{Difference: "?"}}))
 }

@@ -12,13 +12,13 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// Reads counts the reads sent to a recovering region. A read is stale if that region serves it and omits a write that
+// RecoveryReadStats counts the reads sent to a recovering region. A read is stale if that region serves it and omits a write that
 // the other regions had applied before the restart. Later writes need not be visible yet.
-type Reads struct {
+type RecoveryReadStats struct {
 	TimeToFirstRead time.Duration              `json:"first_ns"` // time from the restart until the region first served a read
 	DuringCatchUp   ReadCounts                 `json:"before"`   // reads while the region was still applying its backlog
 	AfterCatchUp    ReadCounts                 `json:"after"`
-	Stale           map[workload.DataClass]int `json:"stale"`
+	StaleByClass    map[workload.DataClass]int `json:"stale"`
 }
 
 // ReadCounts counts reads by outcome.
@@ -31,14 +31,14 @@ type ReadCounts struct {
 }
 
 // Names of the two endpoints from which the victim is read: its own address and its nearest router.
-const directEndpoint, routerEndpoint = victim + " itself", "the router near " + victim
+const directEndpoint, routerEndpoint = victimRegion + " itself", "the router near " + victimRegion
 
-// readLoad returns a load that reads the updated keys from the victim, both directly and through its router.
-func readLoad(w *experiment.World) gen.Config {
-	load := updateLoad(w, 3, 800, time.Second)
+// readOnlyLoadConfig returns a load that reads the updated keys from the victim, both directly and through its router.
+func readOnlyLoadConfig(w *experiment.World) gen.Config {
+	load := overwriteLoadConfig(w, 3, 800, time.Second)
 	load.Workload.ReadPercent, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
 	for _, r := range w.Topology.Regions {
-		if r.Name == victim {
+		if r.Name == victimRegion {
 			load.Targets = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
 		}
 	}
@@ -47,8 +47,8 @@ func readLoad(w *experiment.World) gen.Config {
 
 // countReads counts the reads in the client history h that were sent to the recovering region, by outcome and
 // staleness.
-func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
-	r := Reads{Stale: map[workload.DataClass]int{}}
+func (f *FailbackResult) countReads(h *history.History) (RecoveryReadStats, error) {
+	r := RecoveryReadStats{StaleByClass: map[workload.DataClass]int{}}
 	since := func(x *history.Record) time.Duration { return time.Duration(x.EndNanos) - f.HealedAt.Sub(h.StartedAt) }
 	at := func(x *history.Record) *ReadCounts {
 		if since(x) > f.CatchUpTime {
@@ -63,11 +63,11 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 			continue
 		}
 		switch good := x.Outcome == measure.OK; {
-		case x.ServedBy == victim && good:
+		case x.ServedBy == victimRegion && good:
 			if at(x).Served++; r.TimeToFirstRead == 0 || since(x) < r.TimeToFirstRead {
 				r.TimeToFirstRead = since(x)
 			}
-		case x.ServedBy == victim:
+		case x.ServedBy == victimRegion:
 			at(x).Refused++
 		case good:
 			at(x).ServedElsewhere++
@@ -75,27 +75,27 @@ func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 			at(x).NoResponse++
 		}
 	}
-	stale, err := audit.Stale(h, f.target, func(x *history.Record) bool { return reader(x) && x.ServedBy == victim })
+	stale, err := audit.Stale(h, f.catchUpTarget, func(x *history.Record) bool { return reader(x) && x.ServedBy == victimRegion })
 	for _, x := range stale {
 		at(x).Stale++
-		r.Stale[x.Class]++
+		r.StaleByClass[x.Class]++
 	}
 	return r, err
 }
 
-func (r Reads) stale() int { return r.DuringCatchUp.Stale + r.AfterCatchUp.Stale }
+func (r RecoveryReadStats) staleCount() int { return r.DuringCatchUp.Stale + r.AfterCatchUp.Stale }
 
-// asExpected reports whether the reads show the effect of the readiness guard, which makes a region refuse reads until
+// matchGuardSetting reports whether the reads show the effect of the readiness guard, which makes a region refuse reads until
 // it has caught up. With the guard, reads must have arrived during the catch-up, and none may be stale. Without the
 // guard, some read must be stale.
-func (r Reads) asExpected(guard bool) bool {
+func (r RecoveryReadStats) matchGuardSetting(guard bool) bool {
 	if !guard {
-		return r.stale() > 0
+		return r.staleCount() > 0
 	}
-	return r.stale() == 0 && r.DuringCatchUp.Served+r.DuringCatchUp.Refused > 0 && r.DuringCatchUp.Served+r.AfterCatchUp.Served > 0
+	return r.staleCount() == 0 && r.DuringCatchUp.Served+r.DuringCatchUp.Refused > 0 && r.DuringCatchUp.Served+r.AfterCatchUp.Served > 0
 }
 
 // String summarises the numbers of stale, served and refused reads in one line.
-func (r Reads) String() string {
-	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.stale(), r.DuringCatchUp.Served, r.DuringCatchUp.Refused, r.AfterCatchUp.Served)
+func (r RecoveryReadStats) String() string {
+	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.staleCount(), r.DuringCatchUp.Served, r.DuringCatchUp.Refused, r.AfterCatchUp.Served)
 }

@@ -27,41 +27,41 @@ const ackLocal, ackPeer = "local", "peer"
 // MarshalText writes the kind as "tags local".
 func (k WriteKind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
 
-func kindOf(r *history.Record) WriteKind {
+func writeKindOf(r *history.Record) WriteKind {
 	if r.Class == workload.Handle { // a write to a handle (unique name) is never acknowledged before a peer has stored it
 		return WriteKind{r.Class, ackPeer}
 	}
 	return WriteKind{r.Class, cmp.Or(r.AckLevel, ackLocal)}
 }
 
-// kinds returns the kinds of writes whose losses are counted separately.
-func kinds() (all []WriteKind) {
+// allWriteKinds returns the kinds of writes whose losses are counted separately.
+func allWriteKinds() (all []WriteKind) {
 	for _, class := range workload.DefaultClasses() {
 		all = append(all, WriteKind{class, ackLocal}, WriteKind{class, ackPeer})
 	}
 	return append(all, WriteKind{workload.Handle, ackPeer})
 }
 
-// Acks counts the writes that a region acknowledged before it failed, and how many were lost. The age of the oldest
+// AckedWriteStats counts the writes that a region acknowledged before it failed, and how many were lost. The age of the oldest
 // lost write at the time of the failure is the measured recovery point (RPO).
-type Acks struct {
+type AckedWriteStats struct {
 	Total         int           `json:"given"`
 	Lost          int           `json:"gone"`
 	OldestLostAge time.Duration `json:"age_ns"`
 }
 
-func (a Acks) plus(b Acks) Acks {
-	return Acks{a.Total + b.Total, a.Lost + b.Lost, max(a.OldestLostAge, b.OldestLostAge)}
+func (a AckedWriteStats) plus(b AckedWriteStats) AckedWriteStats {
+	return AckedWriteStats{a.Total + b.Total, a.Lost + b.Lost, max(a.OldestLostAge, b.OldestLostAge)}
 }
 
-func (a Acks) String() string {
+func (a AckedWriteStats) String() string {
 	if a.Lost == 0 {
 		return fmt.Sprintf("0 of %d lost", a.Total)
 	}
-	return fmt.Sprintf("%d of %d lost, the oldest %.0f ms old", a.Lost, a.Total, a.ms())
+	return fmt.Sprintf("%d of %d lost, the oldest %.0f ms old", a.Lost, a.Total, a.oldestLostMillis())
 }
 
-func (a Acks) ms() float64 { return 1000 * a.OldestLostAge.Seconds() }
+func (a AckedWriteStats) oldestLostMillis() float64 { return 1000 * a.OldestLostAge.Seconds() }
 
 // countAcks counts the acknowledged and the lost writes of each failed region. It also counts the combinations of
 // round, region and data class that had no peer-acknowledged write to check.
@@ -77,26 +77,26 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 		if r.Kind == workload.Read || r.Kind == workload.RemoveTag || r.Outcome != measure.OK || r.Status == http.StatusConflict {
 			continue
 		}
-		round := f.addAcks(h, r, Acks{Total: 1})
-		if kindOf(r).Ack == ackPeer {
+		round := f.addAcks(h, r, AckedWriteStats{Total: 1})
+		if writeKindOf(r).Ack == ackPeer {
 			all[kept{round, r.Class, r.ServedBy}] = true
 		}
 	}
 	for _, g := range gone {
-		f.addAcks(h, &g.Record, Acks{Lost: 1, OldestLostAge: g.Age})
+		f.addAcks(h, &g.Record, AckedWriteStats{Lost: 1, OldestLostAge: g.Age})
 	}
-	f.Unchecked = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
+	f.UncoveredCaseCount = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
 // addAcks returns the index of the round in which the write r completed. If that round's failed region acknowledged the
 // write before the fault, addAcks also adds the counts in the argument a to the totals.
-func (f *LossResult) addAcks(h *history.History, r *history.Record, a Acks) (round int) {
+func (f *LossResult) addAcks(h *history.History, r *history.Record, a AckedWriteStats) (round int) {
 	at := h.StartedAt.Add(time.Duration(r.EndNanos))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
 		round--
 	}
 	if x := &f.Rounds[round]; r.ServedBy == x.Region && !at.After(x.InjectedAt) {
-		x.Acks, f.Acks[kindOf(r)] = x.Acks.plus(a), f.Acks[kindOf(r)].plus(a)
+		x.AckedWrites, f.AckedWrites[writeKindOf(r)] = x.AckedWrites.plus(a), f.AckedWrites[writeKindOf(r)].plus(a)
 	}
 	return round
 }
@@ -122,18 +122,18 @@ func lossRecord(findings []*LossResult) *report.Record {
 	gone := report.Chart{Title: "Age of the oldest acknowledged write that is gone", X: axis, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		for i, x := range f.Rounds {
-			rounds.Add(f.Fault, i+1, x.Region, seconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.Acks.Lost, fmt.Sprintf("%.0f", x.Acks.ms()), x.Entries.Missing)
+			rounds.Add(f.Fault, i+1, x.Region, formatSeconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.AckedWrites.Lost, fmt.Sprintf("%.0f", x.AckedWrites.oldestLostMillis()), x.LogComparison.Missing)
 		}
-		for _, k := range kinds() {
-			a := f.Acks[k]
-			classes.Add(f.Fault, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.0f", a.ms()))
+		for _, k := range allWriteKinds() {
+			a := f.AckedWrites[k]
+			classes.Add(f.Fault, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.0f", a.oldestLostMillis()))
 		}
 		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
-		back.Curves = append(back.Curves, f.curve(" serves", recoverySeconds), f.curve(" whole", convergenceSeconds))
-		gone.Curves = append(gone.Curves, f.curve("", oldestLostMillis))
-		f.Check.AddTo(&properties, f.Fault)
-		r.Writes += uint64(f.Check.SumProperties("counters", "tags", "registers").Checked)
-		f.claim(r.Group(f.Fault + ": "))
+		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
+		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
+		f.HistoryCheck.AddTo(&properties, f.Fault)
+		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		f.addAssertions(r.Group(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}
 	return r
@@ -141,10 +141,10 @@ func lossRecord(findings []*LossResult) *report.Record {
 
 func recoverySeconds(r LossRound) float64    { return r.RecoveryTime.Seconds() }
 func convergenceSeconds(r LossRound) float64 { return r.ConvergenceTime.Seconds() }
-func lostWrites(r LossRound) float64         { return float64(r.Acks.Lost) }
-func oldestLostMillis(r LossRound) float64   { return r.Acks.ms() }
+func lostWrites(r LossRound) float64         { return float64(r.AckedWrites.Lost) }
+func oldestLostMillis(r LossRound) float64   { return r.AckedWrites.oldestLostMillis() }
 
-func (f *LossResult) curve(what string, of func(LossRound) float64) report.Curve {
+func (f *LossResult) curveOverRounds(what string, of func(LossRound) float64) report.Curve {
 	c := report.Curve{Name: f.Fault + what, ShowPoints: true}
 	for i, r := range f.Rounds {
 		c.Points = append(c.Points, report.XY{X: float64(i + 1), Y: of(r)})
@@ -152,37 +152,37 @@ func (f *LossResult) curve(what string, of func(LossRound) float64) report.Curve
 	return c
 }
 
-func (f *LossResult) claim(of report.ClaimGroup) {
-	equal, n, difference := 0, len(f.Rounds), f.Check.Difference
+func (f *LossResult) addAssertions(of report.ClaimGroup) {
+	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.Difference
 	for _, r := range f.Rounds {
-		if difference = cmp.Or(difference, r.Difference); r.Difference == "" {
+		if difference = cmp.Or(difference, r.StateDifference); r.StateDifference == "" {
 			equal++
 		}
 	}
-	left := f.Check.SumProperties("counters", "tags", "registers", "handles")
+	left := f.HistoryCheck.SumProperties("counters", "tags", "registers", "handles")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
-	f.claimEntries(of)
+	f.assertEntriesSurvived(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
-	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)
-	of.Claim(f.Check.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Check.SelfTestFailure, "true"))
-	if f.Fault == destroyed {
-		var alone Acks
+	of.Claim(f.UncoveredCaseCount == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.UncoveredCaseCount)
+	of.Claim(f.HistoryCheck.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
+	if f.Fault == faultDestroyed {
+		var alone AckedWriteStats
 		for _, class := range workload.DefaultClasses() {
-			alone = alone.plus(f.Acks[WriteKind{class, ackLocal}])
+			alone = alone.plus(f.AckedWrites[WriteKind{class, ackLocal}])
 		}
 		of.Headline().ClaimTiming(alone.OldestLostAge < maxRPO && alone.Total > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
 	}
-	for _, k := range kinds() {
-		f.claimKind(of.Class(k.Class), k)
+	for _, k := range allWriteKinds() {
+		f.assertRPO(of.Class(k.Class), k)
 	}
 }
 
-// claimEntries asserts that all regions end up with the log entries that the surviving regions had stored during each
+// assertEntriesSurvived asserts that all regions end up with the log entries that the surviving regions had stored during each
 // outage. It also asserts that the comparison detects deliberately corrupted entries.
-func (f *LossResult) claimEntries(of report.ClaimGroup) {
+func (f *LossResult) assertEntriesSurvived(of report.ClaimGroup) {
 	var found, planted EntryComparison
 	for _, r := range f.Rounds {
-		found, planted = found.plus(r.Entries), planted.plus(r.SelfTest)
+		found, planted = found.plus(r.LogComparison), planted.plus(r.SelfTestComparison)
 	}
 	n := len(f.Rounds)
 	of.Claim(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
@@ -193,13 +193,13 @@ func (f *LossResult) claimEntries(of report.ClaimGroup) {
 // maxRPO limits the age of a locally acknowledged write that may be lost with a region's disks.
 const maxRPO = time.Second
 
-// claimKind asserts that writes of kind k meet their recovery point objective (RPO).
-func (f *LossResult) claimKind(of report.ClaimGroup, k WriteKind) {
-	a, text := f.Acks[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
-	if f.Fault == destroyed && k.Ack == ackLocal {
+// assertRPO asserts that writes of kind k meet their recovery point objective (RPO).
+func (f *LossResult) assertRPO(of report.ClaimGroup, k WriteKind) {
+	a, text := f.AckedWrites[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
+	if f.Fault == faultDestroyed && k.Ack == ackLocal {
 		of.ClaimTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	wrong := f.Check.SumProperties(audit.PropertyOf(k.Class)).Violated
+	wrong := f.HistoryCheck.SumProperties(audit.PropertyOf(k.Class)).Violated
 	of.Claim(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }
