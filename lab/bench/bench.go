@@ -68,7 +68,7 @@ func Command() *cli.Command {
 		Description: help,
 		Flags: []cli.Flag{
 			&cli.FloatFlag{Name: "rate", Value: 6000, Usage: "operations per second of all regions together, reads included", Validator: experiment.AtLeast(1.0)},
-			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: validateReads},
+			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: validateReadPercent},
 			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinClassNames(workload.Classes()), Validator: validateMix},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class", DefaultText: "10,000,000"},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
@@ -81,7 +81,7 @@ func Command() *cli.Command {
 	}
 }
 
-func validateReads(reads int) error {
+func validateReadPercent(reads int) error {
 	if reads < 0 || reads > 99 {
 		return errors.New("want 0 to 99: what is measured is writes")
 	}
@@ -106,30 +106,30 @@ type Report struct {
 
 // Config holds the flag values of a benchmark.
 type Config struct {
-	Rate     float64       `json:"rate"`
-	Reads    int           `json:"reads"`
-	Mix      string        `json:"mix"`
-	Keys     uint64        `json:"keys"`
-	Duration time.Duration `json:"duration_ns"`
-	Rounds   int           `json:"rounds"`
-	Seed     uint64        `json:"seed"`
-	Secure   bool          `json:"secure"`
+	Rate         float64       `json:"rate"`
+	ReadPercent  int           `json:"reads"`
+	ClassMix     string        `json:"mix"`
+	KeysPerClass uint64        `json:"keys"`
+	Duration     time.Duration `json:"duration_ns"`
+	Rounds       int           `json:"rounds"`
+	Seed         uint64        `json:"seed"`
+	Secure       bool          `json:"secure"`
 }
 
 // Run holds the measurements of one load.
 type Run struct {
 	Round             int             `json:"round"`
 	Route             string          `json:"way"`
-	Load              *measure.Report `json:"load"`
-	Cost              *meter.Report   `json:"cost"`
+	LoadReport        *measure.Report `json:"load"`
+	ResourceUsage     *meter.Report   `json:"cost"`
 	DrainTime         time.Duration   `json:"drain_ns"` // time from the last response until replication finished
 	GeneratorCPUPerOp time.Duration   `json:"gen_ns"`   // the load generator's CPU time per operation
 }
 
 // The values of Run.Route: directly to the regions, or through the routers.
 const (
-	direct = "straight"
-	routed = "by the routers"
+	routeDirect     = "straight"
+	routeViaRouters = "by the routers"
 )
 
 func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
@@ -145,14 +145,14 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	r := &Report{
 		Command: strings.Join(append([]string{filepath.Base(os.Args[0])}, os.Args[1:]...), " "),
 		Config: Config{
-			Rate: c.Float("rate"), Reads: c.Int("reads"), Mix: c.String("mix"), Keys: c.Uint64("keys"),
+			Rate: c.Float("rate"), ReadPercent: c.Int("reads"), ClassMix: c.String("mix"), KeysPerClass: c.Uint64("keys"),
 			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"), Secure: world.TrustPath != "",
 		},
 		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.BaseTopology()),
 	}
 	r.Machine.Commit = cmp.Or(r.Machine.Commit, experiment.Commit(ctx, c.String("root")))
 	err = l.WithWorld(ctx, world, func(w *experiment.World) error {
-		if err := r.measure(ctx, w); err != nil {
+		if err := r.measureAllRounds(ctx, w); err != nil {
 			return err
 		}
 		return w.Verify(ctx) // compare the regions only now that the lag probes have stopped writing
@@ -189,8 +189,8 @@ func openJSONOutput(c *cli.Command) (io.WriteCloser, error) {
 	}{stdout, io.NopCloser(nil)}, nil
 }
 
-// measure warms up the world and runs all rounds.
-func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
+// measureAllRounds warms up the world and runs all rounds.
+func (r *Report) measureAllRounds(ctx context.Context, w *experiment.World) (err error) {
 	m := meter.New(w.Topology, w.Processes, time.Second, w.Databases.OpenDatabase)
 	m.Watch("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
@@ -201,25 +201,25 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 		err = errors.Join(metering.Wait(), err)
 	}()
 	w.Logf("warming up") // the warm-up fills caches and the routers' connection pools
-	if _, err := r.runGenerator(ctx, w, m, routed, 0, 5*time.Second); err != nil {
+	if _, err := r.runGenerator(ctx, w, m, routeViaRouters, 0, 5*time.Second); err != nil {
 		return err
 	}
 	for round := 1; round <= r.Rounds; round++ {
-		for _, way := range []string{direct, routed} {
+		for _, way := range []string{routeDirect, routeViaRouters} {
 			w.Logf("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, way, r.Rate, r.Duration)
-			one, err := r.run(ctx, w, m, way, round)
+			one, err := r.measureOneRun(ctx, w, m, way, round)
 			if err != nil {
 				return fmt.Errorf("round %d, %s: %w", round, way, err)
 			}
 			r.Runs = append(r.Runs, one)
 			w.Logf("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
-				one.Load.Total.SuccessesPerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.DrainTime))
+				one.LoadReport.Total.SuccessesPerSecond, report.Milliseconds(one.LoadReport.Writes.P99), report.Seconds(one.DrainTime))
 		}
 	}
 	return nil
 }
 
-func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int) (*Run, error) {
+func (r *Report) measureOneRun(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int) (*Run, error) {
 	result, err := r.runGenerator(ctx, w, m, way, round, r.Duration)
 	if err != nil {
 		return nil, err
@@ -227,8 +227,8 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 	drain, err := w.AwaitReplication(ctx)
 	return &Run{
 		Round: round,
-		Route: way, Load: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
-		Cost: m.Report(result.StartedAt, result.StartedAt.Add(result.Elapsed)),
+		Route: way, LoadReport: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
+		ResourceUsage: m.Report(result.StartedAt, result.StartedAt.Add(result.Elapsed)),
 	}, err
 }
 
@@ -239,7 +239,7 @@ func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter
 		r.GeneratorHadPriority = first
 		m.Watch("gen", pid)
 	}
-	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
-		"-mix", r.Mix, "-keys", fmt.Sprint(r.Keys), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
-		fmt.Sprintf("-straight=%t", way == direct))
+	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.ReadPercent), "-duration", duration.String(),
+		"-mix", r.ClassMix, "-keys", fmt.Sprint(r.KeysPerClass), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
+		fmt.Sprintf("-straight=%t", way == routeDirect))
 }

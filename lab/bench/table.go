@@ -25,14 +25,14 @@ func (s *tableBuilder) addHeading(name string) { s.Add(strings.ToUpper(name), ""
 // addRow adds a row. Each function extracts one value from a run, such as a p50 or p99, and returns NaN if the value is
 // missing.
 func (s *tableBuilder) addRow(name, unit string, of ...func(*Run) float64) {
-	s.Add(name, unit, s.cell(direct, of), s.cell(routed, of))
+	s.Add(name, unit, s.formatCell(routeDirect, of), s.formatCell(routeViaRouters, of))
 }
 
 // print writes the report in human-readable form.
 func (r *Report) print(out io.Writer) {
-	s := &tableBuilder{Table: report.Table{Header: []string{"", "", direct, routed}}, runs: r.Runs}
+	s := &tableBuilder{Table: report.Table{Header: []string{"", "", routeDirect, routeViaRouters}}, runs: r.Runs}
 	s.addLoadRows()
-	cost := r.Runs[0].Cost // all runs have the same links and processes
+	cost := r.Runs[0].ResourceUsage // all runs have the same links and processes
 	for i, l := range cost.Links {
 		s.addLinkRows(i, l)
 	}
@@ -47,12 +47,12 @@ Visible: from the acknowledgement at the origin until another region shows it. M
 The generator %s.
 %g operations/s, %d%% reads, %s, %d keys, %s; seed %d; %s
 %s at %s; %s, %s
-`, r.Duration, priority, r.Rate, r.Reads, r.Mix, r.Keys, map[bool]string{true: "with TLS", false: "without TLS"}[r.Secure], r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
+`, r.Duration, priority, r.Rate, r.ReadPercent, r.ClassMix, r.KeysPerClass, map[bool]string{true: "with TLS", false: "without TLS"}[r.Secure], r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
 		r.Machine.DescribeHardware(), r.Machine.GoVersion)
 }
 
-// cell formats the median and range of each value over the runs with the given route.
-func (s *tableBuilder) cell(way string, of []func(*Run) float64) string {
+// formatCell formats the median and range of each value over the runs with the given route.
+func (s *tableBuilder) formatCell(way string, of []func(*Run) float64) string {
 	var parts []string
 	for _, figure := range of {
 		found := trend.SummariseBy(s.runs, func(run *Run) float64 {
@@ -86,13 +86,13 @@ func formatNumber(v float64) string {
 
 func (s *tableBuilder) addLoadRows() {
 	s.addHeading("load")
-	s.addRow("offered", "/s", func(r *Run) float64 { return r.Load.OfferedRate })
-	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.SuccessesPerSecond })
-	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.SuccessesPerSecond })
-	s.addRow("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.SuccessCount) })
-	s.addRow("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.SendDelayP99) })
+	s.addRow("offered", "/s", func(r *Run) float64 { return r.LoadReport.OfferedRate })
+	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.LoadReport.Total.SuccessesPerSecond })
+	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.LoadReport.Writes.SuccessesPerSecond })
+	s.addRow("failed", "", func(r *Run) float64 { return float64(r.LoadReport.Total.Count - r.LoadReport.Total.SuccessCount) })
+	s.addRow("sent late, p99", "ms", func(r *Run) float64 { return millis(r.LoadReport.Pacing.SendDelayP99) })
 	s.addRow("waited for a connection", "%", func(r *Run) float64 {
-		return 100 * float64(r.Load.Pacing.OpsDelayedBySaturation) / float64(max(1, r.Load.Total.Count))
+		return 100 * float64(r.LoadReport.Pacing.OpsDelayedBySaturation) / float64(max(1, r.LoadReport.Total.Count))
 	})
 	s.addRow("all regions equal after", "s", func(r *Run) float64 { return r.DrainTime.Seconds() })
 	s.addRow("gen, CPU per operation", "µs", func(r *Run) float64 { return micros(r.GeneratorCPUPerOp) })
@@ -101,8 +101,8 @@ func (s *tableBuilder) addLoadRows() {
 		name string
 		of   func(*Run) measure.LatencyRow
 	}{
-		{"write", func(r *Run) measure.LatencyRow { return r.Load.Writes }},
-		{"read", func(r *Run) measure.LatencyRow { return r.Load.Reads }},
+		{"write", func(r *Run) measure.LatencyRow { return r.LoadReport.Writes }},
+		{"read", func(r *Run) measure.LatencyRow { return r.LoadReport.Reads }},
 	} {
 		s.addRow(kind.name+" p50", "ms", func(r *Run) float64 { return millis(kind.of(r).P50) })
 		s.addRow(kind.name+" p99", "ms", func(r *Run) float64 { return millis(kind.of(r).P99) })
@@ -117,7 +117,7 @@ func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
 	above := func(name string, spreads func(meter.Link) (of, above meter.Distribution)) {
 		figure := func(quantile func(meter.Distribution) time.Duration) func(*Run) float64 {
 			return func(r *Run) float64 {
-				of, above := spreads(r.Cost.Links[i])
+				of, above := spreads(r.ResourceUsage.Links[i])
 				if of.Count == 0 || above.Count == 0 {
 					return math.NaN()
 				}
@@ -138,10 +138,10 @@ func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
 func (s *tableBuilder) addCostRows(cost *meter.Report) {
 	perWrite := func(name, unit string, of func(*meter.Report) float64) {
 		s.addRow(name, unit, func(r *Run) float64 {
-			if r.Cost.Events() == 0 {
+			if r.ResourceUsage.Events() == 0 {
 				return math.NaN()
 			}
-			return of(r.Cost) / float64(r.Cost.Events())
+			return of(r.ResourceUsage) / float64(r.ResourceUsage.Events())
 		})
 	}
 	cpu := func(c *meter.Report) (sum time.Duration) {
@@ -155,11 +155,11 @@ func (s *tableBuilder) addCostRows(cost *meter.Report) {
 		perWrite(p.Name, "µs", func(c *meter.Report) float64 { return micros(c.Processes[i].CPU) })
 	}
 	perWrite("all", "µs", func(c *meter.Report) float64 { return micros(cpu(c)) })
-	s.addRow("processors in use", "", func(r *Run) float64 { return cpu(r.Cost).Seconds() / r.Cost.Elapsed.Seconds() })
+	s.addRow("processors in use", "", func(r *Run) float64 { return cpu(r.ResourceUsage).Seconds() / r.ResourceUsage.Elapsed.Seconds() })
 	s.addHeading("memory, at most")
 	for i, p := range cost.Processes {
 		s.addRow(p.Name, "MB", func(r *Run) float64 {
-			if rss := r.Cost.Processes[i].RSS; len(rss) > 0 {
+			if rss := r.ResourceUsage.Processes[i].RSS; len(rss) > 0 {
 				return trend.Summarise(trend.Values(rss)).Max / 1e6
 			}
 			return math.NaN()
@@ -177,7 +177,7 @@ func (s *tableBuilder) addCostRows(cost *meter.Report) {
 	}
 	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.Log) uint64 { return l.StreamBytes }) })
 	s.addRow("writes in an entry", "", func(r *Run) float64 {
-		return float64(r.Cost.Events()) / max(1, sum(r.Cost, func(l meter.Log) uint64 { return l.Entries }))
+		return float64(r.ResourceUsage.Events()) / max(1, sum(r.ResourceUsage, func(l meter.Log) uint64 { return l.Entries }))
 	})
 }
 

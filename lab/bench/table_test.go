@@ -15,8 +15,8 @@ func one(round int, way string) *Run {
 	ms := func(n int) time.Duration { return time.Duration(n*round) * time.Millisecond }
 	return &Run{
 		Route: way, DrainTime: time.Second, GeneratorCPUPerOp: 25 * time.Microsecond,
-		Load: &measure.Report{OfferedRate: 6000, Writes: measure.LatencyRow{P50: ms(2), P99: ms(10)}},
-		Cost: &meter.Report{
+		LoadReport: &measure.Report{OfferedRate: 6000, Writes: measure.LatencyRow{P50: ms(2), P99: ms(10)}},
+		ResourceUsage: &meter.Report{
 			Elapsed:   time.Second,
 			Processes: []meter.Process{{Name: "region-us", CPU: 3 * time.Second}},
 			Logs:      []meter.Log{{Region: "us", Events: 3000, Entries: 300, StreamBytes: 90_000, WALBytes: 600_000}},
@@ -32,7 +32,7 @@ func one(round int, way string) *Run {
 func TestReport_MediansStandBesideTheirSpread(t *testing.T) {
 	r := &Report{}
 	for round := range 3 {
-		r.Runs = append(r.Runs, one(round+1, direct))
+		r.Runs = append(r.Runs, one(round+1, routeDirect))
 	}
 	var out strings.Builder
 	r.print(&out)
