@@ -61,8 +61,8 @@ func Experiment() experiment.Experiment {
 func run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
 	world.Relay.Enabled = false
-	f := &finding{From: l.String("from"), To: l.String("to")}
-	if err := validateLink(&world, f.From, f.To); err != nil {
+	f := &catchUpResults{FromRegion: l.String("from"), ToRegion: l.String("to")}
+	if err := validateLink(&world, f.FromRegion, f.ToRegion); err != nil {
 		return err
 	}
 	asked, err := load.FromFlags(ctx, l)
@@ -73,7 +73,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := l.WithWorld(ctx, &world, func(w *experiment.World) error { return f.measure(ctx, w, l.Int("rounds")) }); err != nil {
 		return err
 	}
-	return l.SaveRecord(f.record())
+	return l.SaveRecord(f.buildRecord())
 }
 
 // validateLink returns an error unless from and to are two different regions of world.
@@ -86,31 +86,31 @@ func validateLink(world *topology.Topology, from, to string) error {
 	return cmp.Or(err, other)
 }
 
-// finding holds the results of all rounds.
-type finding struct {
-	From       string    `json:"from"`
-	To         string    `json:"to"`
-	Load       load.Load `json:"load"`
-	Rounds     []*round  `json:"rounds"`
-	Difference string    `json:"difference"`
+// catchUpResults holds the results of all rounds.
+type catchUpResults struct {
+	FromRegion      string         `json:"from"`
+	ToRegion        string         `json:"to"`
+	Load            load.Load      `json:"load"`
+	Rounds          []*roundResult `json:"rounds"`
+	StateDifference string         `json:"difference"`
 }
 
-func (f *finding) measure(ctx context.Context, w *experiment.World, rounds int) error {
-	log, err := openLogMonitor(w, f.From)
+func (f *catchUpResults) measure(ctx context.Context, w *experiment.World, rounds int) error {
+	log, err := openLogMonitor(w, f.FromRegion)
 	if err != nil {
 		return err
 	}
 	defer log.close()
 	for i := range rounds {
-		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.DescribeRate(), f.Load.Duration)
+		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.ToRegion, f.FromRegion, f.Load.DescribeRate(), f.Load.Duration)
 		r, err := f.runRound(ctx, w, log)
 		if err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.To, r.catchUpSeconds(), r.overallRate(), r.transferRate())
+		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.ToRegion, r.catchUpSeconds(), r.overallRate(), r.transferRate())
 		f.Rounds = append(f.Rounds, r)
 		f.Load.Seed++
 	}
-	f.Difference = w.Difference(ctx)
+	f.StateDifference = w.Difference(ctx)
 	return nil
 }

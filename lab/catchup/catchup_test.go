@@ -22,13 +22,13 @@ import (
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
 // on goes through rounds in a world of this process.
-func on(t *testing.T, w *regiontest.World, rounds int, l load.Load) (*finding, error) {
+func on(t *testing.T, w *regiontest.World, rounds int, l load.Load) (*catchUpResults, error) {
 	t.Helper()
 	if err := load.Install(t.Context(), func(note string) { t.Log(note) }); err != nil {
 		t.Fatal(err)
 	}
 	l.Rate, l.Write, l.Connections = 200, load.Put, 32
-	f := &finding{From: "us", To: "eu", Load: l}
+	f := &catchUpResults{FromRegion: "us", ToRegion: "eu", Load: l}
 	return f, f.measure(t.Context(), &experiment.World{
 		Lab: &experiment.Lab{Command: &cli.Command{Writer: t.Output()}}, Topology: w.Topology, Databases: databases{w},
 	}, rounds)
@@ -53,13 +53,13 @@ func TestRun_CountsTheWholeBacklog(t *testing.T) {
 	}
 	total := uint64(1)
 	for i, r := range f.Rounds {
-		total += r.Events
-		if r.Load.Writes == 0 || r.Events < r.Load.Writes || r.Entries == 0 || r.Entries > r.Events {
-			t.Errorf("round %d: %d writes, and %d events in %d entries", i+1, r.Load.Writes, r.Events, r.Entries)
+		total += r.BacklogEvents
+		if r.LoadStats.Writes == 0 || r.BacklogEvents < r.LoadStats.Writes || r.BacklogEntries == 0 || r.BacklogEntries > r.BacklogEvents {
+			t.Errorf("round %d: %d writes, and %d events in %d entries", i+1, r.LoadStats.Writes, r.BacklogEvents, r.BacklogEntries)
 		}
-		seen := trend.Values(r.Missing)
-		if seen[0] != float64(r.Events) || seen[len(seen)-1] != 0 || !slices.IsSortedFunc(seen, func(a, b float64) int { return int(b - a) }) {
-			t.Errorf("round %d: missing were %v of %d", i+1, seen, r.Events)
+		seen := trend.Values(r.BacklogOverTime)
+		if seen[0] != float64(r.BacklogEvents) || seen[len(seen)-1] != 0 || !slices.IsSortedFunc(seen, func(a, b float64) int { return int(b - a) }) {
+			t.Errorf("round %d: missing were %v of %d", i+1, seen, r.BacklogEvents)
 		}
 	}
 	if committed := w.Status(t, "us").Head.Ordinal; total != committed {
@@ -70,7 +70,7 @@ func TestRun_CountsTheWholeBacklog(t *testing.T) {
 		t.Errorf("/metrics of eu does not have %s", applied)
 	}
 
-	record := f.record()
+	record := f.buildRecord()
 	if rows := len(record.Tables[0].Rows); rows != rounds+1 || len(record.Charts[0].Curves) != rounds {
 		t.Errorf("%d rows and %d curves of %d rounds", rows, len(record.Charts[0].Curves), rounds)
 	}
@@ -85,39 +85,39 @@ func TestRun_RefusesAFigureOfTwoLinks(t *testing.T) {
 }
 
 func TestRound_Speeds(t *testing.T) {
-	r := &round{Events: 1000, Missing: []trend.Point{{At: 0, Value: 1000}, {At: 1, Value: 1000}, {At: 2, Value: 1000}, {At: 3, Value: 900}, {At: 7, Value: 0}}}
-	if r.idleSeconds() != 2 || r.catchUpSeconds() != 7 || r.overallRate() != 1000./7 || r.transferRate() != 200 {
-		t.Errorf("idle %v, took %v, %v and %v events/s", r.idleSeconds(), r.catchUpSeconds(), r.overallRate(), r.transferRate())
+	r := &roundResult{BacklogEvents: 1000, BacklogOverTime: []trend.Point{{At: 0, Value: 1000}, {At: 1, Value: 1000}, {At: 2, Value: 1000}, {At: 3, Value: 900}, {At: 7, Value: 0}}}
+	if r.secondsBeforeProgress() != 2 || r.catchUpSeconds() != 7 || r.overallRate() != 1000./7 || r.transferRate() != 200 {
+		t.Errorf("idle %v, took %v, %v and %v events/s", r.secondsBeforeProgress(), r.catchUpSeconds(), r.overallRate(), r.transferRate())
 	}
-	r.Missing = []trend.Point{{At: 0, Value: 1000}, {At: 0.5, Value: 0}}
-	if r.idleSeconds() != 0 || r.overallRate() != 2000 || r.transferRate() != 2000 {
-		t.Errorf("at once: idle %v, %v and %v events/s", r.idleSeconds(), r.overallRate(), r.transferRate())
+	r.BacklogOverTime = []trend.Point{{At: 0, Value: 1000}, {At: 0.5, Value: 0}}
+	if r.secondsBeforeProgress() != 0 || r.overallRate() != 2000 || r.transferRate() != 2000 {
+		t.Errorf("at once: idle %v, %v and %v events/s", r.secondsBeforeProgress(), r.overallRate(), r.transferRate())
 	}
 }
 
 // flawless has rounds of which every claim holds, though one alone would break the last.
-func flawless() *finding {
-	f := &finding{From: "us", To: "eu", Load: load.Load{Rate: 3000, Duration: 100 * time.Second}}
+func flawless() *catchUpResults {
+	f := &catchUpResults{FromRegion: "us", ToRegion: "eu", Load: load.Load{Rate: 3000, Duration: 100 * time.Second}}
 	for _, took := range []float64{10, 9, 11} {
-		f.Rounds = append(f.Rounds, &round{
-			Load:   load.ResponseStats{Elapsed: 100 * time.Second, Writes: 300_000},
-			Events: 300_000, Missing: []trend.Point{{At: 0, Value: 300_000}, {At: took, Value: 0}},
+		f.Rounds = append(f.Rounds, &roundResult{
+			LoadStats:     load.ResponseStats{Elapsed: 100 * time.Second, Writes: 300_000},
+			BacklogEvents: 300_000, BacklogOverTime: []trend.Point{{At: 0, Value: 300_000}, {At: took, Value: 0}},
 		})
 	}
 	return f
 }
 
 func TestClaims(t *testing.T) {
-	reporttest.WantBroken(t, flawless().record())
-	for want, spoil := range map[string]func(*finding){
-		"every write is acknowledged":                                        func(f *finding) { f.Rounds[0].Load.Errors = map[string]uint64{"status": 1} },
-		"98 % of 3000 writes/s are acknowledged in every round":              func(f *finding) { f.Rounds[2].Load.Writes = 293_000 },
-		"eu applies at least 30000 events/s from the heal on, in the median": func(f *finding) { f.Rounds[0].Missing[1].At = 10.1 },
-		"all regions converge":                                               func(f *finding) { f.Difference = "they differ" },
+	reporttest.WantBroken(t, flawless().buildRecord())
+	for want, spoil := range map[string]func(*catchUpResults){
+		"every write is acknowledged":                                        func(f *catchUpResults) { f.Rounds[0].LoadStats.Errors = map[string]uint64{"status": 1} },
+		"98 % of 3000 writes/s are acknowledged in every round":              func(f *catchUpResults) { f.Rounds[2].LoadStats.Writes = 293_000 },
+		"eu applies at least 30000 events/s from the heal on, in the median": func(f *catchUpResults) { f.Rounds[0].BacklogOverTime[1].At = 10.1 },
+		"all regions converge":                                               func(f *catchUpResults) { f.StateDifference = "they differ" },
 	} {
 		f := flawless()
 		spoil(f)
-		reporttest.WantBroken(t, f.record(), want)
+		reporttest.WantBroken(t, f.buildRecord(), want)
 	}
 }
 
@@ -126,7 +126,7 @@ func TestClaims_OfALittleSayNothingOfSpeed(t *testing.T) {
 	for duration, want := range map[time.Duration]int{100 * time.Second: 4, 99 * time.Second: 3} {
 		f := flawless()
 		f.Load.Duration = duration
-		if got := len(f.record().Claims); got != want {
+		if got := len(f.buildRecord().Claims); got != want {
 			t.Errorf("%v: %d claims, want %d", duration, got, want)
 		}
 	}

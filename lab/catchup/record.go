@@ -12,41 +12,41 @@ import (
 const (
 	// The required and the desired catch-up rate of a link, in events per second.
 	minEventRate, targetEventRate = 30_000, 100_000
-	// minBacklog is the smallest backlog, in events, for which the catch-up rate is checked. With fewer events, the
+	// minBacklogForRateCheck is the smallest backlog, in events, for which the catch-up rate is checked. With fewer events, the
 	// time to reconnect distorts the rate.
-	minBacklog = 10 * minEventRate
+	minBacklogForRateCheck = 10 * minEventRate
 )
 
-func (f *finding) record() *report.Record {
+func (f *catchUpResults) buildRecord() *report.Record {
 	r := &report.Record{
-		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.From, f.To), Description: f.description(),
-		Tables: []report.Table{table(f.Rounds)}, Charts: []report.Chart{f.chart()}, Figures: f,
+		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.FromRegion, f.ToRegion), Description: f.description(),
+		Tables: []report.Table{roundsTable(f.Rounds)}, Charts: []report.Chart{f.backlogChart()}, Figures: f,
 	}
 	failed, slowest := uint64(0), math.Inf(1)
 	for _, one := range f.Rounds {
-		r.Writes += one.Load.Writes
-		failed += one.Load.Failed()
-		slowest = min(slowest, one.Load.Rate())
+		r.Writes += one.LoadStats.Writes
+		failed += one.LoadStats.Failed()
+		slowest = min(slowest, one.LoadStats.Rate())
 	}
 	load.ClaimNoFailures(r, failed)
 	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
-	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklog {
-		speed := trend.SummariseBy(f.Rounds, (*round).overallRate)
-		r.ClaimTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, minEventRate), "%s", speed.FormatRange("%.0f"))
+	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklogForRateCheck {
+		speed := trend.SummariseBy(f.Rounds, (*roundResult).overallRate)
+		r.ClaimTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
 	}
-	r.Group("").ClaimConverged(f.Difference)
+	r.Group("").ClaimConverged(f.StateDifference)
 	return r
 }
 
-func (f *finding) description() string {
+func (f *catchUpResults) description() string {
 	return fmt.Sprintf("A fresh stack without the relay, which would carry the log of %[1]s to %[2]s around the cut. In each round the link by which "+
 		"%[2]s reads it is cut, and %[1]s alone is written to: %[3]s for %[4]v, by wrk. When its log is at rest and all others have it, the link is "+
 		"healed, and nobody writes. Each 100 ms it is asked how many events the database of %[2]s lacks. The first figure counts from the heal on; the second "+
 		"leaves out the time until anything came, in which the link is connected anew. The aim is %[5]d events/s.",
-		f.From, f.To, f.Load.DescribeRate(), f.Load.Duration, targetEventRate)
+		f.FromRegion, f.ToRegion, f.Load.DescribeRate(), f.Load.Duration, targetEventRate)
 }
 
-func table(rounds []*round) report.Table {
+func roundsTable(rounds []*roundResult) report.Table {
 	t := report.Table{Caption: "Each round, and their median (and its spread).", Header: []string{"round"}}
 	medians := []string{"median"}
 	for i := range rounds {
@@ -54,15 +54,15 @@ func table(rounds []*round) report.Table {
 	}
 	for _, column := range []struct {
 		name, format string
-		of           func(*round) float64
+		of           func(*roundResult) float64
 	}{
-		{"writes/s", "%.0f", func(r *round) float64 { return r.Load.Rate() }},
-		{"backlog events", "%.0f", func(r *round) float64 { return float64(r.Events) }},
-		{"entries", "%.0f", func(r *round) float64 { return float64(r.Entries) }},
-		{"nothing came for s", "%.2f", (*round).idleSeconds},
-		{"all there after s", "%.2f", (*round).catchUpSeconds},
-		{"events/s from the heal", "%.0f", (*round).overallRate},
-		{"events/s once they came", "%.0f", (*round).transferRate},
+		{"writes/s", "%.0f", func(r *roundResult) float64 { return r.LoadStats.Rate() }},
+		{"backlog events", "%.0f", func(r *roundResult) float64 { return float64(r.BacklogEvents) }},
+		{"entries", "%.0f", func(r *roundResult) float64 { return float64(r.BacklogEntries) }},
+		{"nothing came for s", "%.2f", (*roundResult).secondsBeforeProgress},
+		{"all there after s", "%.2f", (*roundResult).catchUpSeconds},
+		{"events/s from the heal", "%.0f", (*roundResult).overallRate},
+		{"events/s once they came", "%.0f", (*roundResult).transferRate},
 	} {
 		t.Header = append(t.Header, column.name)
 		for i, r := range rounds {
@@ -74,13 +74,13 @@ func table(rounds []*round) report.Table {
 	return t
 }
 
-func (f *finding) chart() report.Chart {
+func (f *catchUpResults) backlogChart() report.Chart {
 	chart := report.Chart{
-		Title: fmt.Sprintf("Events of %s that %s lacks", f.From, f.To),
+		Title: fmt.Sprintf("Events of %s that %s lacks", f.FromRegion, f.ToRegion),
 		X:     report.Axis{Label: "seconds after the heal"}, Y: report.Axis{Label: "events"},
 	}
 	for i, r := range f.Rounds {
-		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.NewSeries(r.Missing).Curve,
+		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.NewSeries(r.BacklogOverTime).Curve,
 			func(p trend.Point) (x, y float64) { return p.At, p.Value }))
 	}
 	return chart

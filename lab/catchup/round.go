@@ -22,21 +22,21 @@ const (
 	waitTimeout = 2 * time.Minute
 )
 
-// round holds the measurements of one partition and the catch-up that follows.
-type round struct {
-	Load    load.ResponseStats `json:"load"`
-	Entries uint64             `json:"backlog_entries"`
-	Events  uint64             `json:"backlog_events"`
-	Missing []trend.Point      `json:"missing"` // time series of the backlog in events, from the healing of the link until the backlog is 0
+// roundResult holds the measurements of one partition and the catch-up that follows.
+type roundResult struct {
+	LoadStats       load.ResponseStats `json:"load"`
+	BacklogEntries  uint64             `json:"backlog_entries"`
+	BacklogEvents   uint64             `json:"backlog_events"`
+	BacklogOverTime []trend.Point      `json:"missing"` // time series of the backlog in events, from the healing of the link until the backlog is 0
 }
 
 // catchUpSeconds returns the time from healing until the backlog was empty.
-func (r *round) catchUpSeconds() float64 { return r.Missing[len(r.Missing)-1].At }
+func (r *roundResult) catchUpSeconds() float64 { return r.BacklogOverTime[len(r.BacklogOverTime)-1].At }
 
-// idleSeconds returns the time from healing until the last sample that showed no progress.
-func (r *round) idleSeconds() (last float64) {
-	for _, p := range r.Missing {
-		if p.Value < r.Missing[0].Value {
+// secondsBeforeProgress returns the time from healing until the last sample that showed no progress.
+func (r *roundResult) secondsBeforeProgress() (last float64) {
+	for _, p := range r.BacklogOverTime {
+		if p.Value < r.BacklogOverTime[0].Value {
 			break
 		}
 		last = p.At
@@ -45,30 +45,30 @@ func (r *round) idleSeconds() (last float64) {
 }
 
 // overallRate returns the events applied per second, measured from the moment the link was healed.
-func (r *round) overallRate() float64 { return float64(r.Events) / r.catchUpSeconds() }
+func (r *roundResult) overallRate() float64 { return float64(r.BacklogEvents) / r.catchUpSeconds() }
 
 // transferRate returns the events applied per second, excluding the idle time before the first event arrived.
-func (r *round) transferRate() float64 {
-	return float64(r.Events) / (r.catchUpSeconds() - r.idleSeconds())
+func (r *roundResult) transferRate() float64 {
+	return float64(r.BacklogEvents) / (r.catchUpSeconds() - r.secondsBeforeProgress())
 }
 
 // runRound cuts the link, builds up a backlog, heals the link, and measures the catch-up.
-func (f *finding) runRound(ctx context.Context, w *experiment.World, log *logMonitor) (*round, error) {
-	had, err := log.positionIn(ctx, f.To)
+func (f *catchUpResults) runRound(ctx context.Context, w *experiment.World, log *logMonitor) (*roundResult, error) {
+	had, err := log.positionIn(ctx, f.ToRegion)
 	if err != nil {
 		return nil, err
 	}
 	network := links.Open(w.Topology)
-	if err := network.Partition(ctx, f.From, f.To, links.OneWay, links.Refuse); err != nil {
+	if err := network.Partition(ctx, f.FromRegion, f.ToRegion, links.OneWay, links.Refuse); err != nil {
 		return nil, err
 	}
-	from, err := w.Topology.Region(f.From)
+	from, err := w.Topology.Region(f.FromRegion)
 	if err != nil {
 		return nil, err
 	}
-	r := &round{}
+	r := &roundResult{}
 	end := progress.StartTimed(w.Out(), f.Load.DescribeRate(), f.Load.Duration)
-	r.Load, err = f.Load.Send(ctx, from)
+	r.LoadStats, err = f.Load.Send(ctx, from)
 	end()
 	if err != nil {
 		return nil, err
@@ -77,62 +77,62 @@ func (f *finding) runRound(ctx context.Context, w *experiment.World, log *logMon
 	if err != nil {
 		return nil, err
 	}
-	at, err := log.positionIn(ctx, f.To)
+	at, err := log.positionIn(ctx, f.ToRegion)
 	switch {
 	case err != nil:
 		return nil, err
 	case head == had:
-		return nil, fmt.Errorf("%s has committed nothing of the load", f.From)
+		return nil, fmt.Errorf("%s has committed nothing of the load", f.FromRegion)
 	case at != had:
-		return nil, fmt.Errorf("%d events of %s reached %s while the link was cut: the figure would not be of one link", at.events-had.events, f.From, f.To)
+		return nil, fmt.Errorf("%d events of %s reached %s while the link was cut: the figure would not be of one link", at.events-had.events, f.FromRegion, f.ToRegion)
 	}
-	r.Entries, r.Events = head.entries-had.entries, head.events-had.events
-	w.Logf("%s lacks %d events in %d entries; healing the link", f.To, r.Events, r.Entries)
-	return r, f.drain(ctx, network, log, head, r)
+	r.BacklogEntries, r.BacklogEvents = head.entries-had.entries, head.events-had.events
+	w.Logf("%s lacks %d events in %d entries; healing the link", f.ToRegion, r.BacklogEvents, r.BacklogEntries)
+	return r, f.healAndTrackBacklog(ctx, network, log, head, r)
 }
 
 // awaitQuiescence waits until the log has stopped growing and every region except the partitioned one has applied it.
 // It returns the head of the log.
-func (f *finding) awaitQuiescence(ctx context.Context, w *experiment.World, log *logMonitor) (head logPosition, err error) {
+func (f *catchUpResults) awaitQuiescence(ctx context.Context, w *experiment.World, log *logMonitor) (head logPosition, err error) {
 	var since time.Time
 	err = experiment.PollUntil(ctx, waitTimeout, pollInterval, func() (bool, error) {
-		now, err := log.positionIn(ctx, f.From)
+		now, err := log.positionIn(ctx, f.FromRegion)
 		if err != nil || now != head {
 			head, since = now, time.Now()
 			return false, err
 		}
-		for _, name := range w.Topology.Peers(f.From) {
-			if at, err := log.positionIn(ctx, name); name != f.To && (err != nil || at != head) {
+		for _, name := range w.Topology.Peers(f.FromRegion) {
+			if at, err := log.positionIn(ctx, name); name != f.ToRegion && (err != nil || at != head) {
 				return false, err
 			}
 		}
 		return time.Since(since) >= quietPeriod, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("the log of %s is not at rest, or not everywhere else, %v after the load", f.From, waitTimeout)
+		err = fmt.Errorf("the log of %s is not at rest, or not everywhere else, %v after the load", f.FromRegion, waitTimeout)
 	}
 	return head, err
 }
 
-// drain heals the link and samples the backlog until it is empty.
-func (f *finding) drain(ctx context.Context, network *links.Network, log *logMonitor, head logPosition, r *round) error {
-	healed, missing := time.Now(), r.Events
-	r.Missing = []trend.Point{{Value: float64(missing)}}
-	if err := network.Heal(ctx, f.From, f.To); err != nil {
+// healAndTrackBacklog heals the link and samples the backlog until it is empty.
+func (f *catchUpResults) healAndTrackBacklog(ctx context.Context, network *links.Network, log *logMonitor, head logPosition, r *roundResult) error {
+	healed, missing := time.Now(), r.BacklogEvents
+	r.BacklogOverTime = []trend.Point{{Value: float64(missing)}}
+	if err := network.Heal(ctx, f.FromRegion, f.ToRegion); err != nil {
 		return err
 	}
 	limit := max(waitTimeout, f.Load.Duration)
 	err := experiment.PollUntil(ctx, limit, pollInterval, func() (bool, error) {
-		at, err := log.positionIn(ctx, f.To)
+		at, err := log.positionIn(ctx, f.ToRegion)
 		if err != nil {
 			return false, err
 		}
 		missing = head.events - min(head.events, at.events)
-		r.Missing = append(r.Missing, trend.Point{At: time.Since(healed).Seconds(), Value: float64(missing)})
+		r.BacklogOverTime = append(r.BacklogOverTime, trend.Point{At: time.Since(healed).Seconds(), Value: float64(missing)})
 		return missing == 0, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%s still lacks %d of %d events %v after the link was healed", f.To, missing, r.Events, limit)
+		err = fmt.Errorf("%s still lacks %d of %d events %v after the link was healed", f.ToRegion, missing, r.BacklogEvents, limit)
 	}
 	return err
 }
