@@ -36,10 +36,10 @@ func Experiment() experiment.Experiment {
 		Help:  help,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: experiment.Between(20, people.MaxPeople)},
-			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: validateAge},
+			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: validateLogAge},
 			&cli.FloatFlag{Name: "rate", Value: 100, Usage: "other operations per second on all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
-			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLogDuration},
+			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLogLoadDuration},
 		},
 		ShortFlags: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
 		Duration:   12 * time.Minute, ShortDuration: 2 * time.Minute,
@@ -47,15 +47,15 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-func validateAge(age time.Duration) error {
+func validateLogAge(age time.Duration) error {
 	if age < 20*time.Second || age > 10*time.Minute {
 		return errors.New("want 20s to 10m: the experiment waits for it several times")
 	}
 	return nil
 }
 
-// validateLogDuration rejects a load so long that a world with the default log_age would start to delete entries.
-func validateLogDuration(d time.Duration) error {
+// validateLogLoadDuration rejects a load so long that a world with the default log_age would start to delete entries.
+func validateLogLoadDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
 	}
@@ -65,25 +65,25 @@ func validateLogDuration(d time.Duration) error {
 // The region that each fault is injected into.
 const partitionedRegion, killedRegion, restoredRegion = "ap", "us", "eu"
 
-// findings holds the measurements of one run.
-type findings struct {
-	Rounds          []*round                `json:"rounds"`
-	RetainedMarkers map[string]int          `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
-	Leftovers       []string                `json:"left"`      // traces of erased people found by the final search
-	Expected        int                     `json:"sought"`    // number of records and handles of people who were not erased that the final search must find
-	Missing         []string                `json:"missing"`   // expected records and handles that were not found
-	Conflicts       [2]int                  `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
-	Check           *experiment.CheckResult `json:"told"`
-	Logs            []*logUsage             `json:"logs"`
+// erasureResults holds the measurements of one run.
+type erasureResults struct {
+	Rounds                    []*erasureRound         `json:"rounds"`
+	UnerasedMarkersByLocation map[string]int          `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
+	ErasedDataFound           []string                `json:"left"`      // traces of erased people found by the final search
+	ExpectedRecordCount       int                     `json:"sought"`    // number of records and handles of people who were not erased that the final search must find
+	MissingRecords            []string                `json:"missing"`   // expected records and handles that were not found
+	ConflictsBeforeAndAfter   [2]int                  `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
+	HistoryCheck              *experiment.CheckResult `json:"told"`
+	LogUsage                  []*logUsage             `json:"logs"`
 }
 
-// trial is the state of one run of the experiment.
-type trial struct {
+// experimentRun is the state of one run of the experiment.
+type experimentRun struct {
 	*experiment.World
-	findings
+	erasureResults
 	people                    *people.People
-	retained                  []int
-	withoutFaults, withFaults *round
+	personsNotErased          []int
+	withoutFaults, withFaults *erasureRound
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -95,29 +95,29 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := load.Install(ctx, func(note string) { l.Logf("%s", note) }); err != nil {
 		return err
 	}
-	t := newTrial(l)
+	t := newExperimentRun(l)
 	err := t.run(ctx, l)
 	if err != nil {
 		return err
 	}
 	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Write: load.Put, Rows: 1, Connections: 256, Seed: l.Int("seed")}
-	if t.Logs, err = measureLogs(ctx, l, steady); err != nil {
+	if t.LogUsage, err = measureLogSizes(ctx, l, steady); err != nil {
 		return err
 	}
-	r := t.record()
-	recordLogs(r, steady, t.Logs[0], t.Logs[1])
+	r := t.buildRecord()
+	addLogSizeResults(r, steady, t.LogUsage[0], t.LogUsage[1])
 	return l.SaveRecord(r)
 }
 
 // run performs the erasures in a fresh world, under a background load whose history is checked.
-func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
+func (t *experimentRun) run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
 	world.Retention.LogAge, world.Retention.IdempotencyKeyTTL = l.Duration("age"), l.Duration("age")
 	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
 		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.KeysPerClass, others.AckLevel = 1000, "peer"
-		t.Check, err = w.RecordAndCheck(ctx, others, func(recording experiment.Recording) error {
+		t.HistoryCheck, err = w.RecordAndCheck(ctx, others, func(recording experiment.Recording) error {
 			_, err := recording.SendDuring(ctx, t.measure, others)
 			return err
 		})
@@ -125,15 +125,15 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	})
 }
 
-// newTrial assigns every tenth person to one of the two rounds of erasure. All other people are retained.
-func newTrial(l *experiment.Lab) *trial {
-	t := &trial{people: people.New(l.Seed()), withoutFaults: &round{Name: "without faults"}, withFaults: &round{Name: "under faults"}}
-	t.Rounds = []*round{t.withoutFaults, t.withFaults}
+// newExperimentRun assigns every tenth person to one of the two rounds of erasure. All other people are retained.
+func newExperimentRun(l *experiment.Lab) *experimentRun {
+	t := &experimentRun{people: people.New(l.Seed()), withoutFaults: &erasureRound{Name: "without faults"}, withFaults: &erasureRound{Name: "under faults"}}
+	t.Rounds = []*erasureRound{t.withoutFaults, t.withFaults}
 	for person := range l.Int("people") {
 		if r := t.Rounds[person/10%2]; person%10 == 0 {
 			r.persons = append(r.persons, person)
 		} else {
-			t.retained = append(t.retained, person)
+			t.personsNotErased = append(t.personsNotErased, person)
 		}
 	}
 	return t

@@ -14,7 +14,7 @@ import (
 
 // eraseUnderFaults requests the erasures of round r while one region is partitioned for at least the log retention time
 // (log_age). During the partition a second region is killed and a third is restored from a backup.
-func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
+func (t *experimentRun) eraseUnderFaults(ctx context.Context, r *erasureRound) error {
 	cut, err := t.Chaos().Partition([]string{partitionedRegion}, "refuse")
 	kill, err2 := t.Chaos().Kill([]string{killedRegion})
 	restore, err3 := t.Chaos().RestoreDisks([]string{restoredRegion}, true)
@@ -36,7 +36,7 @@ func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
 	if err := chaos.Sleep(ctx, t.Duration("age")-time.Since(begun)); err != nil {
 		return err
 	}
-	if err := t.writeLate(r); err != nil {
+	if err := t.writeAfterErasure(r); err != nil {
 		return err
 	}
 	_, err = experiment.HealFault(ctx, cut)
@@ -52,16 +52,16 @@ func injectAndHeal(ctx context.Context, fault chaos.Fault) error {
 	return err
 }
 
-// writeLate writes new data for each erased person to the partitioned region, which has not received the erasures yet.
+// writeAfterErasure writes new data for each erased person to the partitioned region, which has not received the erasures yet.
 // It also counts the erasures whose status says that they are waiting for that region.
-func (t *trial) writeLate(r *round) error {
-	for _, o := range r.orders {
+func (t *experimentRun) writeAfterErasure(r *erasureRound) error {
+	for _, o := range r.erasures {
 		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.ErrUnknownErasure) {
 			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", partitionedRegion, o.ID, s, err)
 		}
-		r.LateWrites += t.people.WriteLate(o.Person, t.Regions[partitionedRegion])
+		r.WritesAfterErasure += t.people.WriteLate(o.Person, t.Regions[partitionedRegion])
 		if s, err := o.Status(t.Regions[killedRegion]); err == nil && s.Stage == "deleting" && slices.Contains(s.WaitsFor, partitionedRegion) {
-			r.Blocked++
+			r.ErasuresBlockedByPartition++
 		}
 	}
 	return nil

@@ -18,44 +18,44 @@ import (
 
 // logUsage records the size of a world's logs during and after a steady load.
 type logUsage struct {
-	Age       time.Duration      `json:"log_age_ns"`
-	Responses load.ResponseStats `json:"answers"`
-	Samples   []sample           `json:"samples"`
-	AfterLoad sample             `json:"loaded"` // sample taken once all regions had applied the load
-	Idle      *idleResult        `json:"quiet"`  // what remained after idling for the log retention time; nil if that time is too long to wait for
+	MaxLogAge time.Duration        `json:"log_age_ns"`
+	Responses load.ResponseStats   `json:"answers"`
+	Samples   []logSizeSample      `json:"samples"`
+	AfterLoad logSizeSample        `json:"loaded"` // sample taken once all regions had applied the load
+	AfterIdle *idleRetentionResult `json:"quiet"`  // what remained after idling for the log retention time; nil if that time is too long to wait for
 }
 
-// sample is the size of the logs at one time. Each value is the maximum over all regions.
-type sample struct {
-	At          float64 `json:"at"`     // seconds since the load began
-	TableBytes  int64   `json:"tables"` // size of the tables that hold log entries, including their indexes
-	StreamBytes int64   `json:"stream"` // bytes of the stream's files
-	Entries     int64   `json:"entries"`
-	Oldest      float64 `json:"oldest"` // age of the oldest entry, in seconds
+// logSizeSample is the size of the logs at one time. Each value is the maximum over all regions.
+type logSizeSample struct {
+	ElapsedSeconds     float64 `json:"at"`     // seconds since the load began
+	TableBytes         int64   `json:"tables"` // size of the tables that hold log entries, including their indexes
+	StreamBytes        int64   `json:"stream"` // bytes of the stream's files
+	Entries            int64   `json:"entries"`
+	OldestEntrySeconds float64 `json:"oldest"` // age of the oldest entry, in seconds
 }
 
-// idleResult records what the logs still hold of the last writes after the cluster has been idle for the log retention
+// idleRetentionResult records what the logs still hold of the last writes after the cluster has been idle for the log retention
 // time (log_age).
-type idleResult struct {
-	Before map[string]int `json:"before"` // markers (unique test strings) found in each storage location right after the writes
-	After  map[string]int `json:"after"`  // markers found in each storage location once the log retention time has passed
-	End    sample         `json:"end"`
-	Writes uint64         `json:"writes"`
+type idleRetentionResult struct {
+	MarkerCountsBefore map[string]int `json:"before"` // markers (unique test strings) found in each storage location right after the writes
+	MarkerCountsAfter  map[string]int `json:"after"`  // markers found in each storage location once the log retention time has passed
+	FinalLogSize       logSizeSample  `json:"end"`
+	Writes             uint64         `json:"writes"`
 }
 
-// sampleEvery is the interval between samples. Each sample scans all log entries.
-const sampleEvery = 2 * time.Second
+// sampleInterval is the interval between samples. Each sample scans all log entries.
+const sampleInterval = 2 * time.Second
 
-// measureLogs measures log sizes under the same load in two clusters. The first has the default log retention time
+// measureLogSizes measures log sizes under the same load in two clusters. The first has the default log retention time
 // (log_age), and the second the shorter time from the flag -age.
-func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
+func measureLogSizes(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
 	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
 	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
-		f, begun := &logUsage{Age: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
-		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.Age)
+		f, begun := &logUsage{MaxLogAge: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
+		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.MaxLogAge)
 		var failed error
-		end := experiment.RunEvery(sampleEvery, func() {
+		end := experiment.RunEvery(sampleInterval, func() {
 			s, err := takeSample(ctx, w, begun)
 			f.Samples, failed = append(f.Samples, s), errors.Join(failed, err)
 		})
@@ -72,16 +72,16 @@ func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
-	if f.AfterLoad, err = takeSample(ctx, w, begun); err != nil || f.Age != w.Duration("age") {
+	if f.AfterLoad, err = takeSample(ctx, w, begun); err != nil || f.MaxLogAge != w.Duration("age") {
 		return err
 	}
-	f.Idle = &idleResult{}
-	return f.Idle.measure(ctx, w, begun)
+	f.AfterIdle = &idleRetentionResult{}
+	return f.AfterIdle.measure(ctx, w, begun)
 }
 
 // measure writes one person's records and then stays idle for the log retention time (log_age). It searches all regions
 // for the person's data before and after the wait.
-func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
+func (q *idleRetentionResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.LogAgeOrDefault(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.RegionNames()...), []int{0}); err != nil {
 		return err
@@ -95,11 +95,11 @@ func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun tim
 	if err := chaos.Sleep(ctx, age-time.Since(written)); err != nil {
 		return err
 	}
-	if q.End, err = takeSample(ctx, w, begun); err != nil {
+	if q.FinalLogSize, err = takeSample(ctx, w, begun); err != nil {
 		return err
 	}
 	after, err := last.Search(ctx, w)
-	q.Before, q.After, q.Writes = countMarkers(map[string]int{}, before), countMarkers(map[string]int{}, after), last.Writes()
+	q.MarkerCountsBefore, q.MarkerCountsAfter, q.Writes = countMarkers(map[string]int{}, before), countMarkers(map[string]int{}, after), last.Writes()
 	return err
 }
 
@@ -110,10 +110,10 @@ func clientsOf(w *experiment.World, names ...string) (clients []*client.Client) 
 	return clients
 }
 
-func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (sample, error) {
-	most := sample{At: time.Since(begun).Seconds()}
+func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (logSizeSample, error) {
+	most := logSizeSample{ElapsedSeconds: time.Since(begun).Seconds()}
 	for _, name := range w.Topology.RegionNames() {
-		s, err := sampleOf(ctx, w, name)
+		s, err := sampleRegionLogSize(ctx, w, name)
 		if err != nil {
 			return most, fmt.Errorf("measure the logs of %s: %w", name, err)
 		}
@@ -122,11 +122,11 @@ func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (samp
 	return most, nil
 }
 
-func (s sample) maxWith(o sample) sample {
-	return sample{s.At, max(s.TableBytes, o.TableBytes), max(s.StreamBytes, o.StreamBytes), max(s.Entries, o.Entries), max(s.Oldest, o.Oldest)}
+func (s logSizeSample) maxWith(o logSizeSample) logSizeSample {
+	return logSizeSample{s.ElapsedSeconds, max(s.TableBytes, o.TableBytes), max(s.StreamBytes, o.StreamBytes), max(s.Entries, o.Entries), max(s.OldestEntrySeconds, o.OldestEntrySeconds)}
 }
 
-func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample, err error) {
+func sampleRegionLogSize(ctx context.Context, w *experiment.World, region string) (s logSizeSample, err error) {
 	db, err := w.Databases.OpenDatabase(region)
 	if err != nil {
 		return s, err
@@ -134,7 +134,7 @@ func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample
 	defer db.Close()
 	err = db.QueryRowContext(ctx, `select count(*), coalesce(extract(epoch from now() - min(committed_at)), 0)::float8,
 		(select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint from pg_partition_tree('entry') where isleaf)
-		from entry`).Scan(&s.Entries, &s.Oldest, &s.TableBytes)
+		from entry`).Scan(&s.Entries, &s.OldestEntrySeconds, &s.TableBytes)
 	if err == nil {
 		s.StreamBytes, err = dirSize(filepath.Join(w.StateDir(), region))
 	}

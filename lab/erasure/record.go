@@ -11,60 +11,60 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func (t *trial) record() *report.Record {
+func (t *experimentRun) buildRecord() *report.Record {
 	r := &report.Record{
 		Title: "People are erased",
 		Description: fmt.Sprintf("%d people have records of every class, names, conflicts and stored responses, each with a marker: a text that occurs nowhere else. "+
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
 			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.withoutFaults.persons), len(t.withFaults.persons), partitionedRegion, killedRegion, restoredRegion),
-		Tables: []report.Table{t.placesTable(), t.timesTable()}, Figures: t.findings, Writes: t.people.Writes(),
+		Tables: []report.Table{t.markerLocationsTable(), t.erasureTimesTable()}, Figures: t.erasureResults, Writes: t.people.Writes(),
 	}
 	for _, round := range t.Rounds {
-		round.claim(r.Group(round.Name + ": "))
+		round.addAssertions(r.Group(round.Name + ": "))
 	}
 	f := t.withFaults
-	r.Claim(f.Blocked == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Blocked, len(f.persons))
-	r.Claim(f.LateWrites > 0 && audit.Erasure{Traces: f.Leftovers}.Check() == nil, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.LateWrites)
-	r.Group("").Headline().Claim(audit.Erasure{Traces: t.Leftovers}.Check() == nil, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Leftovers))
-	r.Claim(t.Expected > 0 && audit.Erasure{Missing: t.Missing}.Check() == nil, "the tables and the snapshot of every region have all records and names of the others",
-		"%d sought; missing: %s", t.Expected, people.Summarize(t.Missing))
-	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
-		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
-	t.Check.ClaimNoViolations(r.Group(""))
-	r.Group("").ClaimConverged(t.Check.Difference)
+	r.Claim(f.ErasuresBlockedByPartition == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.ErasuresBlockedByPartition, len(f.persons))
+	r.Claim(f.WritesAfterErasure > 0 && audit.Erasure{Traces: f.ErasedDataFound}.Check() == nil, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.WritesAfterErasure)
+	r.Group("").Headline().Claim(audit.Erasure{Traces: t.ErasedDataFound}.Check() == nil, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.ErasedDataFound))
+	r.Claim(t.ExpectedRecordCount > 0 && audit.Erasure{Missing: t.MissingRecords}.Check() == nil, "the tables and the snapshot of every region have all records and names of the others",
+		"%d sought; missing: %s", t.ExpectedRecordCount, people.Summarize(t.MissingRecords))
+	r.Claim(t.ConflictsBeforeAndAfter[0] > 0 && t.ConflictsBeforeAndAfter[1] == t.ConflictsBeforeAndAfter[0], "the regions that were not restored have all conflicts of the others",
+		"%d markers before, %d after", t.ConflictsBeforeAndAfter[0], t.ConflictsBeforeAndAfter[1])
+	t.HistoryCheck.ClaimNoViolations(r.Group(""))
+	r.Group("").ClaimConverged(t.HistoryCheck.Difference)
 	return r
 }
 
-func (r *round) claim(of report.ClaimGroup) {
+func (r *erasureRound) addAssertions(of report.ClaimGroup) {
 	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.ProcessLogs })
-	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
-	of.Claim(r.Expected > 0 && len(r.Missing) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Expected, people.Summarize(r.Missing))
+	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.MarkerCountsBefore[place] > 0 })
+	of.Claim(r.ExpectedRecordCount > 0 && len(r.MissingRecords) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.ExpectedRecordCount, people.Summarize(r.MissingRecords))
 	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
-	of.Claim(audit.Erasure{Traces: r.Leftovers}.Check() == nil, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Leftovers))
+	of.Claim(audit.Erasure{Traces: r.ErasedDataFound}.Check() == nil, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.ErasedDataFound))
 }
 
-func (t *trial) placesTable() report.Table {
+func (t *experimentRun) markerLocationsTable() report.Table {
 	table := report.Table{
 		Caption: "Markers by the place where they were found. One that is in three regions counts three times. By the end the logs and responses of the others have aged too. " +
 			"A region that is restored from before a finished erasure drops all its conflicts.",
 		Header: []string{"place", "without faults: before", "at done", "under faults: before", "at done", "of the others, in the end"},
 	}
 	for _, p := range people.Places() {
-		table.Add(p, t.withoutFaults.Before[p], t.withoutFaults.After[p], t.withFaults.Before[p], t.withFaults.After[p], t.RetainedMarkers[p])
+		table.Add(p, t.withoutFaults.MarkerCountsBefore[p], t.withoutFaults.MarkerCountsAfter[p], t.withFaults.MarkerCountsBefore[p], t.withFaults.MarkerCountsAfter[p], t.UnerasedMarkersByLocation[p])
 	}
 	return table
 }
 
-func (t *trial) timesTable() report.Table {
+func (t *experimentRun) erasureTimesTable() report.Table {
 	table := report.Table{
 		Caption: "Seconds from an order until a region reported the stage. At aging all regions have deleted the records and names.",
 		Header:  []string{"erasures", "orders", "faults ended after", "aging p50", "longest", "done p50", "longest"},
 	}
 	for _, r := range t.Rounds {
-		table.Add(r.Name, len(r.orders), seconds(r.FaultDuration), seconds(trend.MedianDuration(r.TimeToAging)), seconds(slices.Max(r.TimeToAging)), seconds(trend.MedianDuration(r.TimeToDone)), seconds(slices.Max(r.TimeToDone)))
+		table.Add(r.Name, len(r.erasures), formatSeconds(r.FaultDuration), formatSeconds(trend.MedianDuration(r.TimeToRecordsDeleted)), formatSeconds(slices.Max(r.TimeToRecordsDeleted)), formatSeconds(trend.MedianDuration(r.TimeToDone)), formatSeconds(slices.Max(r.TimeToDone)))
 	}
 	return table
 }
 
-func seconds(d time.Duration) string { return fmt.Sprintf("%.1f", d.Seconds()) }
+func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1f", d.Seconds()) }

@@ -8,32 +8,32 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// recordLogs adds the measured log sizes to the result record r. The argument long was measured with the default log
+// addLogSizeResults adds the measured log sizes to the result record r. The argument long was measured with the default log
 // retention time, and short with the time from the flag -age.
-func recordLogs(r *report.Record, steady load.Load, long, short *logUsage) {
+func addLogSizeResults(r *report.Record, steady load.Load, long, short *logUsage) {
 	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
-		steady.DescribeRate(), steady.Duration, long.Age, short.Age)
-	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
+		steady.DescribeRate(), steady.Duration, long.MaxLogAge, short.MaxLogAge)
+	r.Tables = append(r.Tables, sizesTable(long, short), extrapolatedSizesTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
-	r.Writes += long.Responses.Writes + short.Responses.Writes + short.Idle.Writes
-	short.Idle.claim(r.Group(""))
-	oldest := short.peak().Oldest
-	r.ClaimTiming(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
-		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().Oldest, long.Age)
+	r.Writes += long.Responses.Writes + short.Responses.Writes + short.AfterIdle.Writes
+	short.AfterIdle.addAssertions(r.Group(""))
+	oldest := short.peak().OldestEntrySeconds
+	r.ClaimTiming(oldest > 0 && oldest <= short.MaxLogAge.Seconds(), "no entry gets older than log_age, under load or after it",
+		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().OldestEntrySeconds, long.MaxLogAge)
 }
 
-func (q *idleResult) claim(of report.ClaimGroup) {
+func (q *idleRetentionResult) addAssertions(of report.ClaimGroup) {
 	places, before, after := 0, 0, 0
 	logs := []string{people.Entries, people.Log, people.Stream}
 	for _, place := range logs {
-		places, before, after = places+min(q.Before[place], 1), before+q.Before[place], after+q.After[place]
+		places, before, after = places+min(q.MarkerCountsBefore[place], 1), before+q.MarkerCountsBefore[place], after+q.MarkerCountsAfter[place]
 	}
 	of.ClaimTiming(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
-	of.Headline().ClaimTiming(after == 0 && q.End.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.End.Entries, after)
+	of.Headline().ClaimTiming(after == 0 && q.FinalLogSize.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.FinalLogSize.Entries, after)
 }
 
 // peak returns the maximum of each value over all samples.
-func (f *logUsage) peak() sample {
+func (f *logUsage) peak() logSizeSample {
 	most := f.AfterLoad
 	for _, s := range f.Samples {
 		most = most.maxWith(s)
@@ -47,42 +47,42 @@ func sizesTable(long, short *logUsage) report.Table {
 			"A deleted entry keeps its disk space there until autovacuum has run.",
 		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
 	}
-	add := func(f *logUsage, when string, s sample) {
-		table.Add(f.Age, fmt.Sprintf("%.0f", f.Responses.Rate()), when, s.Entries, megabytes(float64(s.TableBytes)), megabytes(float64(s.StreamBytes)))
+	add := func(f *logUsage, when string, s logSizeSample) {
+		table.Add(f.MaxLogAge, fmt.Sprintf("%.0f", f.Responses.Rate()), when, s.Entries, formatMegabytes(float64(s.TableBytes)), formatMegabytes(float64(s.StreamBytes)))
 	}
 	add(long, "after the load", long.AfterLoad)
 	add(short, "at most", short.peak())
 	add(short, "after the load", short.AfterLoad)
-	add(short, "quiet for log_age", short.Idle.End)
+	add(short, "quiet for log_age", short.AfterIdle.FinalLogSize)
 	return table
 }
 
-// calculatedTable extrapolates log sizes at the given write rate. It takes the bytes per write from the run with the
+// extrapolatedSizesTable extrapolates log sizes at the given write rate. It takes the bytes per write from the run with the
 // long retention time, because that run deleted no log entries.
-func calculatedTable(rate float64, long, short *logUsage) report.Table {
+func extrapolatedSizesTable(rate float64, long, short *logUsage) report.Table {
 	writes := float64(max(long.Responses.Writes, 1))
 	tables, stream := float64(long.AfterLoad.TableBytes)/writes, float64(long.AfterLoad.StreamBytes)/writes
 	table := report.Table{
 		Caption: fmt.Sprintf("Calculated for %.0f writes/s, without deleted entries. With a log_age of %v a region took %.0f bytes of tables and %.0f of its stream for each write of the world. "+
 			"An entry had %.1f writes: a faster machine commits smaller ones, which take more for each write. A region deletes an entry at half of log_age at the latest, if all have applied it.",
-			rate, long.Age, tables, stream, writes/float64(max(long.AfterLoad.Entries, 1))),
+			rate, long.MaxLogAge, tables, stream, writes/float64(max(long.AfterLoad.Entries, 1))),
 		Header: []string{"log_age", "writes of", "tables MB", "stream MB"},
 	}
 	for _, f := range []*logUsage{long, short} {
-		kept := rate * f.Age.Seconds() / 2
-		table.Add(f.Age, f.Age/2, megabytes(kept*tables), megabytes(kept*stream))
+		kept := rate * f.MaxLogAge.Seconds() / 2
+		table.Add(f.MaxLogAge, f.MaxLogAge/2, formatMegabytes(kept*tables), formatMegabytes(kept*stream))
 	}
 	return table
 }
 
-func megabytes(bytes float64) string { return fmt.Sprintf("%.1f", bytes/1e6) }
+func formatMegabytes(bytes float64) string { return fmt.Sprintf("%.1f", bytes/1e6) }
 
 func sizesChart(fillings ...*logUsage) report.Chart {
 	chart := report.Chart{Title: "Logs on the disk of a region", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "MB"}}
 	for _, f := range fillings {
 		chart.Curves = append(chart.Curves,
-			report.CurveOf(fmt.Sprintf("tables, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.TableBytes) / 1e6 }),
-			report.CurveOf(fmt.Sprintf("stream, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.StreamBytes) / 1e6 }))
+			report.CurveOf(fmt.Sprintf("tables, %v", f.MaxLogAge), f.Samples, func(s logSizeSample) (x, y float64) { return s.ElapsedSeconds, float64(s.TableBytes) / 1e6 }),
+			report.CurveOf(fmt.Sprintf("stream, %v", f.MaxLogAge), f.Samples, func(s logSizeSample) (x, y float64) { return s.ElapsedSeconds, float64(s.StreamBytes) / 1e6 }))
 	}
 	return chart
 }
