@@ -37,8 +37,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "step", Value: 15 * time.Second, Usage: "how long each rate lasts, straight and by the router", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each is measured", Validator: experiment.AtLeast(1)},
 		},
-		ShortFlags: map[string]string{"rates": "600", "step": "3s", "rounds": "1"},
-		Duration:   10 * time.Minute, ShortDuration: time.Minute,
+		ShortRunFlags:     map[string]string{"rates": "600", "step": "3s", "rounds": "1"},
+		EstimatedDuration: 10 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: run,
 	}
 }

@@ -168,7 +168,7 @@ func awaitApplied(ctx context.Context, w *experiment.World, players []*fakePeer)
 	}
 	var applied crdt.Vector
 	err := experiment.PollUntil(ctx, waitTimeout, 10*time.Millisecond, func() (done bool, err error) {
-		applied, err = w.Applied(regionUnderTest(w.Topology).Name)
+		applied, err = w.AppliedVector(regionUnderTest(w.Topology).Name)
 		return applied.Covers(played), err
 	})
 	if err != nil {

@@ -91,12 +91,12 @@ func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 // runUnderLoad injects and heals the fault while sending loads. The optional callback meanwhile runs while the region
 // is down. The outage's number i is part of the random seed, so that each outage sends different operations to the same
 // keys.
-func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
+func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
 	}
-	_, err := recording.SendDuring(ctx, func(ctx context.Context) error {
+	_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 		if err := a.inject(ctx, w); err != nil {
 			return err
 		}

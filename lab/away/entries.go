@@ -67,7 +67,7 @@ func readSurvivorState(w *experiment.World, lost string) (s survivorState, err e
 // compares the bytes of the saved entries with each region's copy, if the region still retains one.
 func (s survivorState) compareWithRegions(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
-		applied, err := w.Applied(name)
+		applied, err := w.AppliedVector(name)
 		if err != nil {
 			return found, err
 		}

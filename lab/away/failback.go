@@ -41,9 +41,9 @@ func Failback() experiment.Experiment {
 			&cli.IntFlag{Name: "subjects", Value: 2000, Usage: "keys of each class that are changed meanwhile"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "operations per second on all routers"},
 		},
-		ShortFlags:           map[string]string{"away": "10s", "subjects": "200"},
+		ShortRunFlags:        map[string]string{"away": "10s", "subjects": "200"},
 		SupportsRunningWorld: true,
-		Duration:             5 * time.Minute, ShortDuration: 75 * time.Second,
+		EstimatedDuration:    5 * time.Minute, EstimatedShortDuration: 75 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			if l.Duration("away") <= 0 || l.Int("subjects") < 1 || !(l.Float("rate") > 0) {
 				return errors.New("away, subjects and rate: want at least 1 subject, and more than 0 of the others")
@@ -56,7 +56,7 @@ func Failback() experiment.Experiment {
 				}
 				worlds = append(worlds, &world)
 			}
-			findings, err := experiment.Measure(ctx, l, worlds, measureFailback)
+			findings, err := experiment.MeasureEachTopology(ctx, l, worlds, measureFailback)
 			if err != nil {
 				return err
 			}
@@ -82,16 +82,16 @@ type FailbackResult struct {
 
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
 	f = &FailbackResult{ReadinessGuardOn: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victimRegion, FaultDelay: 3 * time.Second}}
-	load := w.LoadConfig("failback", workload.DefaultMix)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+	load := w.NewLoadConfig("failback", workload.DefaultMix)
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
 		n := 12 * w.Int("subjects")
-		if _, err := recording.Send(ctx, overwriteLoadConfig(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victimRegion)); err != nil {
+		if _, err := recording.SendLoad(ctx, overwriteLoadConfig(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victimRegion)); err != nil {
 			return err
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		_, err := recording.SendDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, recording) }, load)
+		_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, recording) }, load)
 		return err
 	})
 	if err == nil {
@@ -103,7 +103,7 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 // overwriteLoadConfig returns a load of n writes, spread over the given duration and sent directly to regions. The flag
 // -subjects sets the number of keys.
 func overwriteLoadConfig(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
-	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
+	load := w.NewLoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.KeysPerClass, load.Workload.ReadPercent = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.ZipfExponent = 1.01 // a low exponent spreads the writes over many keys
 	load.OpsPerSecond, load.Duration = max(1, float64(n)/within.Seconds()), within
@@ -113,8 +113,8 @@ func overwriteLoadConfig(w *experiment.World, seed uint64, n int, within time.Du
 
 // runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
 // recovers.
-func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, recording experiment.Recording) error {
-	before, err := w.Applied(victimRegion)
+func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording) error {
+	before, err := w.AppliedVector(victimRegion)
 	if err != nil {
 		return err
 	}
@@ -122,21 +122,21 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, rec
 		return err
 	}
 	others := w.Topology.Peers(victimRegion)
-	had, err := w.AppliedByAny(others...)
+	had, err := w.MaxAppliedVector(others...)
 	if err != nil {
 		return err
 	}
 	f.EntriesBeforeKill = before.Missing(meter.FilterByRegion(had, victimRegion))
 	w.Logf("%s is killed; for %v the others change %d subjects", victimRegion, w.Duration("away"), w.Int("subjects"))
-	changed, err := recording.Send(ctx, overwriteLoadConfig(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
+	changed, err := recording.SendLoad(ctx, overwriteLoadConfig(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {
 		return err
 	}
 	f.WritesDuringOutage = changed.Report.Total
-	if f.catchUpTarget, err = w.AppliedByAny(others...); err != nil {
+	if f.catchUpTarget, err = w.MaxAppliedVector(others...); err != nil {
 		return err
 	}
-	_, err = recording.SendDuring(ctx, func(ctx context.Context) error {
+	_, err = recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return f.trackCatchUp(ctx, w, had) })
 		both.Go(func() error { return f.heal(ctx) })
@@ -154,7 +154,7 @@ func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, 
 	begun := time.Now()
 	f.BacklogEntries = had.Missing(f.catchUpTarget)
 	err := experiment.PollUntil(ctx, catchUpTimeout, pollInterval, func() (bool, error) {
-		now, err := w.Applied(victimRegion)
+		now, err := w.AppliedVector(victimRegion)
 		if err != nil {
 			return false, nil
 		}
@@ -197,7 +197,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 			row = append(row, f.Reads.StaleByClass[class])
 		}
 		stale.Add(row)
-		f.HistoryCheck.AddTo(&left, guard)
+		f.HistoryCheck.AddPropertyRows(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
@@ -219,5 +219,5 @@ func (f *FailbackResult) addAssertions(of report.ClaimGroup) {
 	left := f.HistoryCheck.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	of.Claim(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
-	of.ClaimConverged(f.HistoryCheck.Difference)
+	of.ClaimConverged(f.HistoryCheck.StateDifference)
 }

@@ -46,7 +46,7 @@ func TestFailback_Claims(t *testing.T) {
 		{func(on, _ *FailbackResult) { on.HistoryCheck.Properties[1].Violated = 1 }, []string{on + left}},
 		{func(_, off *FailbackResult) { off.HistoryCheck.Properties[0].Violated = 1 }, []string{off + left}},
 		{func(_, off *FailbackResult) { off.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
-		{func(_, off *FailbackResult) { off.HistoryCheck.Difference = "eu differs" }, []string{off + "all regions converge"}},
+		{func(_, off *FailbackResult) { off.HistoryCheck.StateDifference = "eu differs" }, []string{off + "all regions converge"}},
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
@@ -56,7 +56,7 @@ func TestFailback_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
-	nothing := &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}
+	nothing := &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}
 	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
 }
 

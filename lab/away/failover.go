@@ -43,13 +43,13 @@ func Failover() experiment.Experiment {
 			&cli.IntFlag{Name: "kills", Value: 20, Usage: "how many, with routers of each policy", Validator: experiment.AtLeast(1)},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "operations per second on all routers"},
 		},
-		ShortFlags:           map[string]string{"kills": "3"},
+		ShortRunFlags:        map[string]string{"kills": "3"},
 		SupportsRunningWorld: true,
-		Duration:             8 * time.Minute, ShortDuration: 90 * time.Second,
+		EstimatedDuration:    8 * time.Minute, EstimatedShortDuration: 90 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			static, measured := *l.BaseTopology(), *l.BaseTopology()
 			static.Router.Policy, measured.Router.Policy = "static", "measured"
-			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&static, &measured}, measureFailover)
+			findings, err := experiment.MeasureEachTopology(ctx, l, []*topology.Topology{&static, &measured}, measureFailover)
 			if err != nil {
 				return err
 			}
@@ -79,8 +79,8 @@ type FailoverRound struct {
 
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
 	f = &FailoverResult{RouterPolicy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
-	load := w.LoadConfig("failover-"+f.RouterPolicy, workload.MixWithHandles)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+	load := w.NewLoadConfig("failover-"+f.RouterPolicy, workload.MixWithHandles)
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), f.RouterPolicy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -167,7 +167,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		}
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += f.Writes
-		f.HistoryCheck.AddTo(&kept, f.RouterPolicy)
+		f.HistoryCheck.AddPropertyRows(&kept, f.RouterPolicy)
 		f.addAssertions(r.Group(f.RouterPolicy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
@@ -180,9 +180,9 @@ func (f *FailoverResult) addAssertions(of report.ClaimGroup, gaps trend.Summary)
 	c := f.HistoryCheck.SumProperties("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
-	f.HistoryCheck.ClaimNoViolations(of)
+	f.HistoryCheck.AssertNoViolations(of)
 	of.Claim(f.HistoryCheck.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "so is a planted write of every class"))
-	of.ClaimConverged(f.HistoryCheck.Difference)
+	of.ClaimConverged(f.HistoryCheck.StateDifference)
 }
 
 // formatSeconds formats times in seconds as table cells.

@@ -39,7 +39,7 @@ func TestFailover_Claims(t *testing.T) {
 		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Inconclusive = []string{"one"} }},
 		{counts, func(f *FailoverResult) { f.HistoryCheck.Properties[0].Unknown = 100 }},
 		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.HistoryCheck.SelfTestFailure = "a lost increment" }},
-		{"all regions converge", func(f *FailoverResult) { f.HistoryCheck.Difference = "they differ" }},
+		{"all regions converge", func(f *FailoverResult) { f.HistoryCheck.StateDifference = "they differ" }},
 	} {
 		f := kills()
 		test.spoil(f)
@@ -52,5 +52,5 @@ func TestFailover_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{RouterPolicy: "static", HistoryCheck: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{RouterPolicy: "static", HistoryCheck: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}}}, 500))
 }

@@ -48,9 +48,9 @@ func DataLoss() experiment.Experiment {
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
 			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(maxFaultDelay + maxDowntime)},
 		},
-		ShortFlags:           map[string]string{"rounds": "2", "rate": "300"},
+		ShortRunFlags:        map[string]string{"rounds": "2", "rate": "300"},
 		SupportsRunningWorld: true,
-		Duration:             16 * time.Minute, ShortDuration: 2 * time.Minute,
+		EstimatedDuration:    16 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			if err := validateLossFlags(l); err != nil {
 				return err
@@ -62,7 +62,7 @@ func DataLoss() experiment.Experiment {
 					if err != nil {
 						return err
 					}
-					if findings = append(findings, f); f.HistoryCheck.Difference != "" {
+					if findings = append(findings, f); f.HistoryCheck.StateDifference != "" {
 						break
 					}
 				}
@@ -120,12 +120,12 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
 	}
-	w.LostDisks = map[string]bool{}
+	w.RegionsLosingDisks = map[string]bool{}
 	if fault == faultDestroyed {
-		w.LostDisks = nil
+		w.RegionsLosingDisks = nil
 	}
 	loads := dataLossLoadConfigs(w, fault)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.Recording) error {
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -150,18 +150,18 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 // dataLossLoadConfigs returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
 // X-Ack: peer. Each direct load sends 50 writes per second to each region.
 func dataLossLoadConfigs(w *experiment.World, fault string) []gen.Config {
-	routers := w.LoadConfig("loss-"+fault, workload.MixWithHandles)
-	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
+	routers := w.NewLoadConfig("loss-"+fault, workload.MixWithHandles)
+	alone := w.NewLoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Targets, alone.Regions, alone.Workload.ReadPercent = gen.RegionEndpoints(w.Topology), nil, 0
 	alone.OpsPerSecond, alone.AckLevel = float64(50*len(alone.Targets)), ackLocal
 	both := alone
-	both.Workload.Mix, both.AckLevel = w.LoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, ackPeer
+	both.Workload.Mix, both.AckLevel = w.NewLoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, ackPeer
 	return []gen.Config{routers, alone, both}
 }
 
 // run injects and heals the round's fault under load. It then checks that all regions have the log entries that the
 // surviving regions had stored during the outage.
-func (r *LossRound) run(ctx context.Context, w *experiment.World, recording experiment.Recording, i int, loads []gen.Config) error {
+func (r *LossRound) run(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
 	var had survivorState
@@ -174,7 +174,7 @@ func (r *LossRound) run(ctx context.Context, w *experiment.World, recording expe
 	if err != nil {
 		return err
 	}
-	r.StateDifference = w.Difference(ctx)
+	r.StateDifference = w.StateDifference(ctx)
 	r.ConvergenceTime = time.Since(r.HealedAt)
 	r.LogComparison, err = had.compareWithRegions(w, w.Topology.RegionNames())
 	return err

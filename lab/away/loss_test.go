@@ -37,7 +37,7 @@ func TestLoss_Claims(t *testing.T) {
 		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Changed = 1 }, []string{madeUp}},
 		{func(f *LossResult) { f.Rounds[0].SelfTestComparison = EntryComparison{Missing: 3} }, []string{madeUp}},
 		{func(f *LossResult) { f.Rounds[0].StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.HistoryCheck.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.HistoryCheck.StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *LossResult) { f.UncoveredCaseCount = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
 		{func(f *LossResult) { f.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{planted}},
 		{func(f *LossResult) {

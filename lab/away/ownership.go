@@ -36,10 +36,10 @@ func OwnerFailover() experiment.Experiment {
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "rounds", Value: 48, Usage: "how many regions are taken away, in turn by each fault", Validator: experiment.AtLeast(1)},
 		},
-		ShortFlags: map[string]string{"rounds": "6"},
-		Duration:   15 * time.Minute, ShortDuration: 2 * time.Minute,
+		ShortRunFlags:     map[string]string{"rounds": "6"},
+		EstimatedDuration: 15 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			found, err := experiment.Measure(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwnerFailover)
+			found, err := experiment.MeasureEachTopology(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwnerFailover)
 			if err != nil {
 				return err
 			}
@@ -69,16 +69,16 @@ const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
 
 func measureOwnerFailover(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
-	load := w.LoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
+	load := w.NewLoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
 	load.OpsPerSecond, load.Workload.ReleaseHandles = 150, true
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
+	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			home := w.Topology.RegionNames()[i%len(w.Topology.Regions)]
 			f.Rounds[i].Outage = Outage{Fault: faultNames()[i%len(faultNames())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
-			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
-			if err := w.AwaitOwners(ctx, home); err != nil {
+			w.RegionsLosingDisks[home] = w.RegionsLosingDisks[home] || f.Rounds[i].Fault == "destroy"
+			if err := w.AwaitHandleOwners(ctx, home); err != nil {
 				return err
 			}
 			load.Targets = slices.DeleteFunc(gen.RegionEndpoints(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
@@ -146,7 +146,7 @@ func (f *OwnershipResult) addAssertions(of report.ClaimGroup) {
 	handles := f.HistoryCheck.SumProperties("handles")
 	of.Claim(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
 		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.HandleCount, handles.Checked, handles.Unknown)
-	of.ClaimConverged(f.HistoryCheck.Difference)
+	of.ClaimConverged(f.HistoryCheck.StateDifference)
 }
 
 // summarise summarises LongestResponseGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds

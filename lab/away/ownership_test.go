@@ -34,7 +34,7 @@ func TestOwnership_Claims(t *testing.T) {
 		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Violated = 1 }},
 		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Inconclusive = []string{"one"} }},
 		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Checked = 0 }},
-		{"all regions converge", func(f *OwnershipResult) { f.HistoryCheck.Difference = "they differ" }},
+		{"all regions converge", func(f *OwnershipResult) { f.HistoryCheck.StateDifference = "they differ" }},
 	} {
 		f := owners()
 		test.spoil(f)
@@ -44,5 +44,5 @@ func TestOwnership_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{HistoryCheck: &experiment.CheckResult{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{HistoryCheck: &experiment.CheckResult{StateDifference: "?"}}))
 }

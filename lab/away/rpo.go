@@ -131,7 +131,7 @@ func lossRecord(findings []*LossResult) *report.Record {
 		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
 		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
 		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
-		f.HistoryCheck.AddTo(&properties, f.Fault)
+		f.HistoryCheck.AddPropertyRows(&properties, f.Fault)
 		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
 		f.addAssertions(r.Group(f.Fault + ": "))
 	}
@@ -153,7 +153,7 @@ func (f *LossResult) curveOverRounds(what string, of func(LossRound) float64) re
 }
 
 func (f *LossResult) addAssertions(of report.ClaimGroup) {
-	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.Difference
+	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.StateDifference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.StateDifference); r.StateDifference == "" {
 			equal++

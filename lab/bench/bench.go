@@ -150,12 +150,12 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		},
 		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.BaseTopology()),
 	}
-	r.Machine.Commit = cmp.Or(r.Machine.Commit, experiment.Commit(ctx, c.String("root")))
+	r.Machine.Commit = cmp.Or(r.Machine.Commit, experiment.GitCommit(ctx, c.String("root")))
 	err = l.WithWorld(ctx, world, func(w *experiment.World) error {
 		if err := r.measureAllRounds(ctx, w); err != nil {
 			return err
 		}
-		return w.Verify(ctx) // compare the regions only now that the lag probes have stopped writing
+		return w.VerifyConverged(ctx) // compare the regions only now that the lag probes have stopped writing
 	})
 	if len(r.Runs) == 0 {
 		return err

@@ -53,8 +53,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "how long that is, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often that is done", Validator: experiment.AtLeast(1)},
 		),
-		ShortFlags: map[string]string{"rate": "300", "duration": "5s", "rounds": "1"},
-		Run:        run,
+		ShortRunFlags: map[string]string{"rate": "300", "duration": "5s", "rounds": "1"},
+		Run:           run,
 	}
 }
 
@@ -111,6 +111,6 @@ func (f *catchUpResults) measure(ctx context.Context, w *experiment.World, round
 		f.Rounds = append(f.Rounds, r)
 		f.Load.Seed++
 	}
-	f.StateDifference = w.Difference(ctx)
+	f.StateDifference = w.StateDifference(ctx)
 	return nil
 }

@@ -41,8 +41,8 @@ func Experiment() experiment.Experiment {
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLogLoadDuration},
 		},
-		ShortFlags: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
-		Duration:   12 * time.Minute, ShortDuration: 2 * time.Minute,
+		ShortRunFlags:     map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
+		EstimatedDuration: 12 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
 		Run: run,
 	}
 }
@@ -114,11 +114,11 @@ func (t *experimentRun) run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
 	world.Retention.LogAge, world.Retention.IdempotencyKeyTTL = l.Duration("age"), l.Duration("age")
 	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
-		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
-		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
+		t.World, w.HasOtherWriters, w.RegionsLosingDisks[restoredRegion] = w, true, true
+		others := w.NewLoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.KeysPerClass, others.AckLevel = 1000, "peer"
-		t.HistoryCheck, err = w.RecordAndCheck(ctx, others, func(recording experiment.Recording) error {
-			_, err := recording.SendDuring(ctx, t.measure, others)
+		t.HistoryCheck, err = w.RecordAndCheck(ctx, others, func(recording experiment.HistoryRecording) error {
+			_, err := recording.SendLoadsDuring(ctx, t.measure, others)
 			return err
 		})
 		return err

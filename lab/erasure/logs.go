@@ -51,7 +51,7 @@ const sampleInterval = 2 * time.Second
 func measureLogSizes(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
 	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
-	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
+	return experiment.MeasureEachTopology(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
 		f, begun := &logUsage{MaxLogAge: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
 		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.MaxLogAge)
 		var failed error

@@ -31,8 +31,8 @@ func (t *experimentRun) buildRecord() *report.Record {
 		"%d sought; missing: %s", t.ExpectedRecordCount, people.Summarize(t.MissingRecords))
 	r.Claim(t.ConflictsBeforeAndAfter[0] > 0 && t.ConflictsBeforeAndAfter[1] == t.ConflictsBeforeAndAfter[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.ConflictsBeforeAndAfter[0], t.ConflictsBeforeAndAfter[1])
-	t.HistoryCheck.ClaimNoViolations(r.Group(""))
-	r.Group("").ClaimConverged(t.HistoryCheck.Difference)
+	t.HistoryCheck.AssertNoViolations(r.Group(""))
+	r.Group("").ClaimConverged(t.HistoryCheck.StateDifference)
 	return r
 }
 

@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-const allHelp = `Runs all experiments one after the other, each on fresh stacks below .pangea/bench (yours
+const runAllHelp = `Runs all experiments one after the other, each on fresh stacks below .pangea/bench (yours
 must be down; its data stays), says which one it is and about how long the rest takes, and
 goes on when a claim of one is broken. In the end it prints what came of each, and writes
 the consistency ledger beside the records. It exits with 1 if any claim was broken, or if
@@ -34,7 +34,7 @@ func (t Suite) Commands() []*cli.Command {
 	all := &cli.Command{
 		Name:        "all",
 		Usage:       "run all experiments, and write the consistency ledger",
-		Description: allHelp,
+		Description: runAllHelp,
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "short", Usage: "the short form of each; records are left in " + scratchResultsDir},
 			&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed of each experiment"},
@@ -53,7 +53,7 @@ func (t Suite) Commands() []*cli.Command {
 // selectByName returns the named experiments, or all if names is empty. Experiments without an EstimatedDuration are
 // not part of `exp all`, and cannot be selected.
 func (t Suite) selectByName(names []string) (Suite, error) {
-	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.Duration == 0 })
+	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.EstimatedDuration == 0 })
 	for _, name := range names {
 		if !slices.Contains(all.names(), name) {
 			return nil, fmt.Errorf("only: unknown experiment %q: they are %s", name, strings.Join(all.names(), ", "))
@@ -84,7 +84,7 @@ func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	out := c.Root().Writer
-	var outcomes []outcome
+	var outcomes []experimentOutcome
 	for i, x := range due {
 		fmt.Fprintf(out, "\n%d of %d: %s, about %v; all that is left takes about %v\n\n", i+1, len(due), x.Name, due[i:i+1].estimatedDuration(c), due[i:].estimatedDuration(c))
 		outcomes = append(outcomes, x.runWithFlagsOf(ctx, c))
@@ -93,7 +93,7 @@ func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		}
 	}
 	printOutcomes(out, outcomes)
-	if err := t.writeLedger(outputDir(c), out); err != nil {
+	if err := t.writeLedgerPage(outputDir(c), out); err != nil {
 		return err
 	}
 	return failureSummary(outcomes)
@@ -103,9 +103,9 @@ func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 func (t Suite) estimatedDuration(c *cli.Command) (sum time.Duration) {
 	for _, x := range t {
 		if c.Bool("short") {
-			sum += x.ShortDuration
+			sum += x.EstimatedShortDuration
 		} else {
-			sum += x.Duration
+			sum += x.EstimatedDuration
 		}
 	}
 	return sum
@@ -125,14 +125,14 @@ func (t Suite) ledgerCommand() *cli.Command {
 		Description: ledgerHelp,
 		Flags:       []cli.Flag{&cli.StringFlag{Name: "results", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"}},
 		Action: local.WithStack(func(_ context.Context, c *cli.Command, _ *stack.Stack) error {
-			return t.writeLedger(resolvePath(c, c.String("results")), c.Root().Writer)
+			return t.writeLedgerPage(resolvePath(c, c.String("results")), c.Root().Writer)
 		}),
 	}
 }
 
-// writeLedger generates ledger.md, the summary page of all experiment results in the directory records. It writes the
+// writeLedgerPage generates ledger.md, the summary page of all experiment results in the directory records. It writes the
 // page to the parent of that directory.
-func (t Suite) writeLedger(records string, out io.Writer) error {
+func (t Suite) writeLedgerPage(records string, out io.Writer) error {
 	wanted, err := t.selectByName(nil)
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func (t Suite) writeLedger(records string, out io.Writer) error {
 }
 
 // failureSummary returns an error that names the failed experiments, or nil if none failed.
-func failureSummary(outcomes []outcome) error {
+func failureSummary(outcomes []experimentOutcome) error {
 	var broken []string
 	for _, o := range outcomes {
 		if o.err != nil {

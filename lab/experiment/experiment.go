@@ -30,12 +30,12 @@ type Experiment struct {
 	Usage                string // one-line summary
 	Help                 string // help text that describes the method and the assertions
 	Flags                []cli.Flag
-	ShortFlags           map[string]string // flag values that -short implies
+	ShortRunFlags        map[string]string // flag values that -short implies
 	SupportsRunningWorld bool              // whether the experiment offers the flag -running, which uses the user's running cluster
 	// EstimatedDuration and EstimatedShortDuration are the run time on two processors, without and with the flag
 	// -short. `exp all` skips experiments whose EstimatedDuration is zero.
-	Duration, ShortDuration time.Duration
-	Run                     func(context.Context, *Lab) error
+	EstimatedDuration, EstimatedShortDuration time.Duration
+	Run                                       func(context.Context, *Lab) error
 }
 
 // The directories for the results of full runs and of -short runs, relative to the directory given by the flag -root.
@@ -64,7 +64,7 @@ func (x Experiment) run(ctx context.Context, c *cli.Command, s *stack.Stack) err
 	if err != nil {
 		return err
 	}
-	if err := l.applyShortFlags(x.ShortFlags); err != nil {
+	if err := l.applyShortFlags(x.ShortRunFlags); err != nil {
 		return err
 	}
 	err = x.Run(ctx, l)

@@ -24,7 +24,7 @@ func (w *World) RunGenerator(ctx context.Context, started func(pid int, first bo
 		return nil, fmt.Errorf("make a folder for the load's result: %w", err)
 	}
 	defer os.RemoveAll(out)
-	cmd, err := w.Program(ctx, "gen", append([]string{"run", "-in-flight", maxInFlight, "-topology", FreshTopology, "-out", out}, flags...)...)
+	cmd, err := w.ProgramCommand(ctx, "gen", append([]string{"run", "-in-flight", maxInFlight, "-topology", FreshTopologyPath, "-out", out}, flags...)...)
 	if err != nil {
 		return nil, err
 	}

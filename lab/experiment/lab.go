@@ -29,7 +29,7 @@ type Lab struct {
 	stack       *stack.Stack // the user's local installation; temporary clusters reuse its binaries and ports
 	jsonOut     io.Writer    // receives the results as JSON if the flag -json is set
 	out         io.Writer    // progress output; nil selects the command's writer
-	started     time.Time
+	startedAt   time.Time
 	machine     gen.Machine
 	commandLine string // command line that repeats this run
 }
@@ -37,15 +37,15 @@ type Lab struct {
 // newLab returns a Lab for the command c. It collects the metadata that saved results require, such as the Git commit,
 // up front, so that a long run cannot fail at its end because some are missing.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
-	l := &Lab{Command: c, stack: s, jsonOut: c.Root().Writer, started: time.Now(), machine: gen.ThisMachine()}
+	l := &Lab{Command: c, stack: s, jsonOut: c.Root().Writer, startedAt: time.Now(), machine: gen.ThisMachine()}
 	c.Root().Writer = program.ProgressWriter(c)
 	if c.Bool("running") && !c.IsSet("seed") { // a new seed avoids the keys that earlier runs left in the running world
-		if err := c.Set("seed", fmt.Sprint(l.started.UnixMilli())); err != nil {
+		if err := c.Set("seed", fmt.Sprint(l.startedAt.UnixMilli())); err != nil {
 			return nil, err
 		}
 	}
 	l.commandLine = strings.Join(append([]string{"pangea exp", c.Name}, explicitFlags(c, "json")...), " ")
-	l.machine.Commit = cmp.Or(Commit(ctx, c.String("root")), l.machine.Commit)
+	l.machine.Commit = cmp.Or(GitCommit(ctx, c.String("root")), l.machine.Commit)
 	if l.machine.Commit == "" {
 		return nil, errors.New("the commit is unknown, and a record needs it: build pangea in a checkout, with git")
 	}
@@ -57,8 +57,8 @@ func Open(c *cli.Command, s *stack.Stack, out io.Writer) *Lab {
 	return &Lab{Command: c, stack: s, out: out}
 }
 
-// Program returns a command that runs the named Pangea program with args.
-func (l *Lab) Program(ctx context.Context, name string, args ...string) (*exec.Cmd, error) {
+// ProgramCommand returns a command that runs the named Pangea program with args.
+func (l *Lab) ProgramCommand(ctx context.Context, name string, args ...string) (*exec.Cmd, error) {
 	return l.stack.ProgramCommand(ctx, name, args...)
 }
 
@@ -101,11 +101,11 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 	}
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
 	r.Command, r.Seed, r.Machine = l.commandLine, l.Seed(), l.machine
-	r.Started, r.Elapsed = l.started, time.Since(l.started)
+	r.Started, r.Elapsed = l.startedAt, time.Since(l.startedAt)
 	if r.Network.RTT == nil { // the experiment did not override the latencies
 		r.Network = report.NetworkOf(l.BaseTopology())
 	}
-	l.started = time.Now() // an experiment may save several result records, and the next one starts now
+	l.startedAt = time.Now() // an experiment may save several result records, and the next one starts now
 	if err := r.Write(outputDir(l.Command)); err != nil {
 		return err
 	}
@@ -157,9 +157,9 @@ func resolvePath(c *cli.Command, path string) string {
 	return filepath.Join(c.String("root"), path)
 }
 
-// Commit returns the hash of HEAD in the checkout at root. It appends "+" if any files other than experiment results
+// GitCommit returns the hash of HEAD in the checkout at root. It appends "+" if any files other than experiment results
 // are modified.
-func Commit(ctx context.Context, root string) string {
+func GitCommit(ctx context.Context, root string) string {
 	id, err := exec.CommandContext(ctx, "git", "-C", root, "rev-parse", "HEAD").Output()
 	if err != nil {
 		return "" // no checkout, or no git

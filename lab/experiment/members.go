@@ -10,20 +10,20 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// FreshTopology is the path of the topology.yaml of an experiment's temporary cluster. It is relative to the working
-// directory of the commands that Lab.Program returns.
-const FreshTopology = ".pangea/bench/topology.yaml"
+// FreshTopologyPath is the path of the topology.yaml of an experiment's temporary cluster. It is relative to the working
+// directory of the commands that Lab.ProgramCommand returns.
+const FreshTopologyPath = ".pangea/bench/topology.yaml"
 
-// freshRoot returns the root directory of the temporary cluster that an experiment starts.
-func (l *Lab) freshRoot() string { return resolvePath(l.Command, ".pangea/bench") }
+// freshStackDir returns the root directory of the temporary cluster that an experiment starts.
+func (l *Lab) freshStackDir() string { return resolvePath(l.Command, ".pangea/bench") }
 
 // ChangeTopology calls change to edit the topology.yaml of the experiment's temporary cluster, and applies the edit. It
 // returns when added regions are serving and removed regions have stopped.
 func (w *World) ChangeTopology(ctx context.Context, change func(root string) error) error {
-	if err := change(w.freshRoot()); err != nil {
+	if err := change(w.freshStackDir()); err != nil {
 		return err
 	}
-	now, err := stack.Open(w.freshRoot())
+	now, err := stack.Open(w.freshStackDir())
 	if err != nil {
 		return err
 	}
@@ -35,10 +35,10 @@ func (w *World) ChangeTopology(ctx context.Context, change func(root string) err
 	return w.connect()
 }
 
-// clean stops a temporary cluster and deletes its data. It rereads the topology first, because regions may have been
+// deleteStack stops a temporary cluster and deletes its data. It rereads the topology first, because regions may have been
 // added or removed.
-func (l *Lab) clean(ctx context.Context, fresh *stack.Stack) error {
-	now, err := stack.Open(l.freshRoot())
+func (l *Lab) deleteStack(ctx context.Context, fresh *stack.Stack) error {
+	now, err := stack.Open(l.freshStackDir())
 	if err != nil {
 		return errors.Join(err, fresh.Clean(ctx, func(string, string) {}))
 	}
@@ -58,7 +58,7 @@ func (w *World) connect() error {
 		if w.Regions[r.Name] != nil {
 			continue
 		}
-		c, err := r.Client(timeout)
+		c, err := r.Client(requestTimeout)
 		if err != nil {
 			return err
 		}
@@ -75,4 +75,4 @@ func (w *World) disconnect() {
 
 // StateDir returns the directory that holds the NATS stream files and process logs of the experiment's temporary
 // cluster.
-func (w *World) StateDir() string { return filepath.Join(w.freshRoot(), ".pangea") }
+func (w *World) StateDir() string { return filepath.Join(w.freshStackDir(), ".pangea") }

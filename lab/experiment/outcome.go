@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/local"
 )
 
-// outcome is the result of one experiment within `exp all`.
-type outcome struct {
+// experimentOutcome is the result of one experiment within `exp all`.
+type experimentOutcome struct {
 	name    string
 	elapsed time.Duration
 	record  *report.Record // nil if the experiment saved no record
@@ -24,10 +24,10 @@ type outcome struct {
 }
 
 // runWithFlagsOf runs the experiment's command with the flags that the user passed to `exp all`.
-func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) outcome {
+func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) experimentOutcome {
 	command := &cli.Command{Writer: all.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
 	begun := time.Now()
-	o := outcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", all.String("root"), x.Name}, explicitFlags(all, "only")...))}
+	o := experimentOutcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", all.String("root"), x.Name}, explicitFlags(all, "only")...))}
 	o.elapsed = time.Since(begun)
 	r, err := report.Read(filepath.Join(outputDir(all), x.Name+".json"))
 	switch {
@@ -39,8 +39,8 @@ func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) outcom
 	return o
 }
 
-// row returns the outcome as a table row, whose last cell has a line for each failure.
-func (o outcome) row() []string {
+// tableRow returns the outcome as a table row, whose last cell has a line for each failure.
+func (o experimentOutcome) tableRow() []string {
 	took := o.elapsed.Round(time.Second).String()
 	if o.record == nil {
 		return []string{o.name, "–", took, "none", o.err.Error()}
@@ -51,7 +51,7 @@ func (o outcome) row() []string {
 
 // failures describes the failed assertions. If there are none, it describes any error that occurred after the results
 // were saved.
-func (o outcome) failures() (all []string) {
+func (o experimentOutcome) failures() (all []string) {
 	for _, c := range o.record.FailedClaims() {
 		text := fmt.Sprintf("%s: %s", c.Text, c.Found)
 		if c.TimingDependent {
@@ -65,10 +65,10 @@ func (o outcome) failures() (all []string) {
 	return all
 }
 
-func printOutcomes(out io.Writer, outcomes []outcome) {
+func printOutcomes(out io.Writer, outcomes []experimentOutcome) {
 	t := report.Table{Caption: "What came of all:", Header: []string{"experiment", "claims held", "took", "record", "broken"}}
 	for _, o := range outcomes {
-		t.Add(o.row())
+		t.Add(o.tableRow())
 	}
 	fmt.Fprintln(out)
 	t.Print(out)

@@ -13,13 +13,13 @@ import (
 // must first be healthy for 30 s.
 const ownershipTimeout = 2 * time.Minute
 
-// AwaitOwners waits until all regions agree that each region in homes owns the handles (unique names) that
+// AwaitHandleOwners waits until all regions agree that each region in homes owns the handles (unique names) that
 // topology.yaml assigns to it. After a fault, another region may still own them.
-func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
+func (w *World) AwaitHandleOwners(ctx context.Context, homes ...string) error {
 	var reason error
 	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
 		last := reason
-		if reason = w.checkOwners(homes); reason != nil && (last == nil || last.Error() != reason.Error()) {
+		if reason = w.checkHandleOwners(homes); reason != nil && (last == nil || last.Error() != reason.Error()) {
 			w.Logf("waiting: %v", reason)
 		}
 		return reason == nil, nil
@@ -30,9 +30,9 @@ func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	return nil
 }
 
-// checkOwners returns an error if any region refuses writes to handles (unique names). It also fails if the handles
+// checkHandleOwners returns an error if any region refuses writes to handles (unique names). It also fails if the handles
 // assigned to a region in homes are still failed over to another region.
-func (w *World) checkOwners(homes []string) error {
+func (w *World) checkHandleOwners(homes []string) error {
 	for _, name := range w.Topology.RegionNames() {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Recording records the requests and responses of a world's clients as a history.
-type Recording struct{ *gen.Recording }
+// HistoryRecording records the requests and responses of a world's clients as a history.
+type HistoryRecording struct{ *gen.Recording }
 
-// LoadConfig returns the configuration of the standard workload, which goes to all routers at the rate from the flag
+// NewLoadConfig returns the configuration of the standard workload, which goes to all routers at the rate from the flag
 // -rate. The argument name becomes the key prefix, and must be unique among the workloads on this cluster.
-func (w *World) LoadConfig(name, mix string) gen.Config {
+func (w *World) NewLoadConfig(name, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
 		panic(err) // callers pass a constant mix
@@ -40,7 +40,7 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 //
 // All workloads must use the key prefix of the argument load. No other client may write meanwhile, unless
 // HasOtherWriters is set.
-func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(Recording) error) (j *CheckResult, err error) {
+func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(HistoryRecording) error) (j *CheckResult, err error) {
 	dir := w.HistoryDir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "pangea-"+w.Name+"-"); err != nil {
@@ -51,21 +51,21 @@ func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(Rec
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	if err = errors.Join(do(Recording{r}), r.Close()); err == nil {
+	if err = errors.Join(do(HistoryRecording{r}), r.Close()); err == nil {
 		j, err = w.checkHistory(ctx, dir)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%w; the history is in %s", err, dir)
 	}
-	if j.Difference != "" || j.Err() != nil {
-		j.Folder = dir
+	if j.StateDifference != "" || j.Err() != nil {
+		j.HistoryDir = dir
 		return j, nil
 	}
 	return j, os.RemoveAll(dir)
 }
 
-// Send runs and records the load cfg until it finishes or ctx is cancelled.
-func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error) {
+// SendLoad runs and records the load cfg until it finishes or ctx is cancelled.
+func (r HistoryRecording) SendLoad(ctx context.Context, cfg gen.Config) (*gen.Result, error) {
 	load, err := gen.New(cfg)
 	if err != nil {
 		return nil, err
@@ -73,9 +73,9 @@ func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error
 	return r.Run(ctx, load), nil
 }
 
-// SendDuring sends the given workloads for as long as the callback do runs, and returns their results. It cancels the
+// SendLoadsDuring sends the given workloads for as long as the callback do runs, and returns their results. It cancels the
 // callback's context if a workload cannot be recorded.
-func (r Recording) SendDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
+func (r HistoryRecording) SendLoadsDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
 	results := make([]*gen.Result, len(loads))
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -83,7 +83,7 @@ func (r Recording) SendDuring(ctx context.Context, do func(context.Context) erro
 	for i, cfg := range loads {
 		sending.Go(func() (err error) {
 			defer stop()
-			results[i], err = r.Send(ctx, cfg)
+			results[i], err = r.SendLoad(ctx, cfg)
 			return err
 		})
 	}
@@ -95,9 +95,9 @@ func (r Recording) SendDuring(ctx context.Context, do func(context.Context) erro
 // CheckResult is the result of checking a history against the final state of the regions.
 type CheckResult struct {
 	audit.Report
-	Difference      string           `json:"difference"` // how the regions' final states differ; if not empty, the history was not checked
+	StateDifference string           `json:"difference"` // how the regions' final states differ; if not empty, the history was not checked
 	SelfTestFailure string           `json:"unfound"`    // deliberately injected violations that the checker missed
-	Folder          string           `json:"folder,omitempty"`
+	HistoryDir      string           `json:"folder,omitempty"`
 	History         *history.History `json:"-"`
 }
 
@@ -107,8 +107,8 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 	if err != nil {
 		return nil, err
 	}
-	j := &CheckResult{History: h, Difference: w.Difference(ctx)}
-	if j.Difference != "" {
+	j := &CheckResult{History: h, StateDifference: w.StateDifference(ctx)}
+	if j.StateDifference != "" {
 		j.SelfTestFailure = "not tried"
 		return j, ctx.Err()
 	}
@@ -123,9 +123,9 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 		return nil, err
 	}
 	state.Witness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
-	state.Skew, state.Shared = state.Skew+w.Skew, w.HasOtherWriters
-	if w.LostDisks != nil {
-		state.Lost = func(log crdt.Origin) bool { return w.LostDisks[log.Region] }
+	state.Skew, state.Shared = state.Skew+w.ExtraExpirySkew, w.HasOtherWriters
+	if w.RegionsLosingDisks != nil {
+		state.Lost = func(log crdt.Origin) bool { return w.RegionsLosingDisks[log.Region] }
 	}
 	found, err := audit.Check(h, state, nil)
 	if err != nil {
@@ -152,8 +152,8 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	return sum
 }
 
-// ClaimNoViolations asserts that every consistency property was checked conclusively and none was violated.
-func (j *CheckResult) ClaimNoViolations(of report.ClaimGroup) {
+// AssertNoViolations asserts that every consistency property was checked conclusively and none was violated.
+func (j *CheckResult) AssertNoViolations(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.Checked == 0 || len(p.Inconclusive) > 0 {
@@ -161,8 +161,8 @@ func (j *CheckResult) ClaimNoViolations(of report.ClaimGroup) {
 		}
 	}
 	found := fmt.Sprintf("%d violations of %d properties in %d operations", j.Violated(), len(j.Properties), j.Operations)
-	if j.Folder != "" {
-		found += "; the operations that prove them are among the figures, and all of them in " + j.Folder
+	if j.HistoryDir != "" {
+		found += "; the operations that prove them are among the figures, and all of them in " + j.HistoryDir
 	}
 	if len(open) > 0 {
 		found += ", inconclusive: " + strings.Join(open, ", ")
@@ -170,7 +170,7 @@ func (j *CheckResult) ClaimNoViolations(of report.ClaimGroup) {
 	of.Claim(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
 }
 
-// PropertiesTable returns an empty table for CheckResult.AddTo. column is the heading of its first column.
+// PropertiesTable returns an empty table for CheckResult.AddPropertyRows. column is the heading of its first column.
 func PropertiesTable(column string) report.Table {
 	return report.Table{
 		Caption: "The history of all operations, checked against the final state of the regions. Clients send no version vector, so session guarantees are checked per responding region.",
@@ -178,8 +178,8 @@ func PropertiesTable(column string) report.Table {
 	}
 }
 
-// AddTo adds a row for each checked consistency property to the table t, which must come from PropertiesTable.
-func (j *CheckResult) AddTo(t *report.Table, of any) {
+// AddPropertyRows adds a row for each checked consistency property to the table t, which must come from PropertiesTable.
+func (j *CheckResult) AddPropertyRows(t *report.Table, of any) {
 	for _, p := range j.Properties {
 		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated)
 	}

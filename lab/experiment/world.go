@@ -24,14 +24,14 @@ import (
 // World is the cluster under test: a freshly started one or, with -running, the one that is already running.
 type World struct {
 	*Lab
-	Topology        *topology.Topology
-	Processes       running.Processes         // the world's processes, for fault injection and measurement
-	Regions         map[string]*client.Client // direct client for each region, bypassing routers and simulated links
-	Databases       Databases                 // direct database access; nil with the flag -running, which must not touch the user's databases
-	LostDisks       map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them from the regions' write counts
-	Skew            time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualSkew
-	HasOtherWriters bool                      // whether clients outside the recorded history also write or erase
-	HistoryDir      string                    // directory for the recorded history; temporary if empty
+	Topology           *topology.Topology
+	Processes          running.Processes         // the world's processes, for fault injection and measurement
+	Regions            map[string]*client.Client // direct client for each region, bypassing routers and simulated links
+	Databases          Databases                 // direct database access; nil with the flag -running, which must not touch the user's databases
+	RegionsLosingDisks map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them from the regions' write counts
+	ExtraExpirySkew    time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualSkew
+	HasOtherWriters    bool                      // whether clients outside the recorded history also write or erase
+	HistoryDir         string                    // directory for the recorded history; temporary if empty
 }
 
 // Databases gives direct access to each region's Postgres. The servers are temporary, so callers need not drop
@@ -41,9 +41,9 @@ type Databases interface {
 	DSN(region string) (string, error)
 }
 
-// Measure starts a cluster for each topology in worlds, one after the other, and calls measure on it. It returns the
+// MeasureEachTopology starts a cluster for each topology in worlds, one after the other, and calls measure on it. It returns the
 // results in order.
-func Measure[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, measure func(context.Context, *World) (F, error)) (findings []F, err error) {
+func MeasureEachTopology[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, measure func(context.Context, *World) (F, error)) (findings []F, err error) {
 	for _, world := range worlds {
 		err := l.WithWorld(ctx, world, func(w *World) error {
 			found, err := measure(ctx, w)
@@ -92,16 +92,16 @@ func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do f
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.clean(context.WithoutCancel(ctx), fresh)) }()
+	defer func() { err = errors.Join(err, l.deleteStack(context.WithoutCancel(ctx), fresh)) }()
 	return do(fresh)
 }
 
-// timeout bounds one request to a region.
-const timeout = 10 * time.Second
+// requestTimeout bounds one request to a region.
+const requestTimeout = 10 * time.Second
 
 // withClients opens a client for each region of the cluster w, calls do, and closes the clients.
 func (l *Lab) withClients(ctx context.Context, w *World, do func(*World) error) error {
-	w.Lab, w.Regions, w.LostDisks = l, map[string]*client.Client{}, map[string]bool{}
+	w.Lab, w.Regions, w.RegionsLosingDisks = l, map[string]*client.Client{}, map[string]bool{}
 	defer w.disconnect()
 	if err := w.connect(); err != nil {
 		return err
@@ -117,8 +117,8 @@ func (w *World) Chaos() *chaos.World {
 	return &chaos.World{Topology: w.Topology, Network: links.Open(w.Topology), Processes: w.Processes, Progress: w.Out()}
 }
 
-// Applied returns the version vector that region has applied.
-func (w *World) Applied(region string) (crdt.Vector, error) {
+// AppliedVector returns the version vector that region has applied.
+func (w *World) AppliedVector(region string) (crdt.Vector, error) {
 	v, err := meter.Applied(w.Regions[region])
 	if err != nil {
 		return nil, fmt.Errorf("ask %s: %w", region, err)
@@ -137,8 +137,8 @@ func (w *World) AwaitReplication(ctx context.Context) (time.Duration, error) {
 	return meter.Drain(ctx, w.Regions)
 }
 
-// Verify returns an error, and prints the differences, unless all regions hold the same state.
-func (w *World) Verify(ctx context.Context) error {
+// VerifyConverged returns an error, and prints the differences, unless all regions hold the same state.
+func (w *World) VerifyConverged(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, convergenceTimeout)
 	defer cancel()
 	found, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), w.Topology.URLs(), w.Out())
@@ -152,20 +152,20 @@ func (w *World) Verify(ctx context.Context) error {
 	return nil
 }
 
-// Difference describes how the regions' states differ, or why they could not be compared. It returns "" if all regions
+// StateDifference describes how the regions' states differ, or why they could not be compared. It returns "" if all regions
 // hold the same state.
-func (w *World) Difference(ctx context.Context) string {
-	if err := w.Verify(ctx); err != nil {
+func (w *World) StateDifference(ctx context.Context) string {
+	if err := w.VerifyConverged(ctx); err != nil {
 		return err.Error()
 	}
 	return ""
 }
 
-// AppliedByAny returns the element-wise maximum of the version vectors that the given regions have applied.
-func (w *World) AppliedByAny(regions ...string) (crdt.Vector, error) {
+// MaxAppliedVector returns the element-wise maximum of the version vectors that the given regions have applied.
+func (w *World) MaxAppliedVector(regions ...string) (crdt.Vector, error) {
 	all := crdt.Vector{}
 	for _, name := range regions {
-		v, err := w.Applied(name)
+		v, err := w.AppliedVector(name)
 		if err != nil {
 			return nil, err
 		}

@@ -47,9 +47,9 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "step", Value: 30 * time.Second, Usage: "how long each lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often the ramp is climbed", Validator: experiment.AtLeast(1)},
 		),
-		ShortFlags:           map[string]string{"rates": "500,1500", "step": "6s", "rounds": "1"},
+		ShortRunFlags:        map[string]string{"rates": "500,1500", "step": "6s", "rounds": "1"},
 		SupportsRunningWorld: true,
-		Duration:             16 * time.Minute, ShortDuration: time.Minute,
+		EstimatedDuration:    16 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: run,
 	}
 }
@@ -73,7 +73,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			}
 			rounds = append(rounds, climbed)
 		}
-		difference = w.Difference(ctx)
+		difference = w.StateDifference(ctx)
 		return nil
 	})
 	if err != nil {

@@ -39,9 +39,9 @@ func Experiment() experiment.Experiment {
 		Usage:                "time local writes against those that go to a remote owner",
 		Help:                 help,
 		Flags:                []cli.Flag{&cli.IntFlag{Name: "writes", Value: 1000, Usage: "of each kind, from each region"}},
-		ShortFlags:           map[string]string{"writes": "100"},
+		ShortRunFlags:        map[string]string{"writes": "100"},
 		SupportsRunningWorld: true,
-		Duration:             2 * time.Minute, ShortDuration: 50 * time.Second,
+		EstimatedDuration:    2 * time.Minute, EstimatedShortDuration: 50 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				f, err := measure(ctx, w)
@@ -96,7 +96,7 @@ const (
 
 // measure times all kinds of writes. The world must have no other load.
 func measure(ctx context.Context, w *experiment.World) (*Finding, error) {
-	if err := w.AwaitOwners(ctx, w.Topology.RegionNames()...); err != nil {
+	if err := w.AwaitHandleOwners(ctx, w.Topology.RegionNames()...); err != nil {
 		return nil, err
 	}
 	m := &measurement{World: w}

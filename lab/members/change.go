@@ -49,7 +49,7 @@ func (r *Round) destroyAndRemove(ctx context.Context, n *newRegionClients, name 
 	if err != nil {
 		return err
 	}
-	r.LostRegion, n.LostDisks[name] = name, true
+	r.LostRegion, n.RegionsLosingDisks[name] = name, true
 	err = r.runStage(n.World, name+" is lost with its disks", true, func() error { return experiment.InjectFault(ctx, fault) })
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (r *Round) runSteadyStage(ctx context.Context, w *experiment.World) error {
 // newRegionClients manages the clients that write directly to newly added regions.
 type newRegionClients struct {
 	*experiment.World
-	recording experiment.Recording
+	recording experiment.HistoryRecording
 	stops     map[string]func() error // idempotent function that stops the clients of each region
 }
 
@@ -95,12 +95,12 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 	ctx, stop := context.WithCancel(ctx)
 	var sending errgroup.Group
 	for i, ack := range []string{"local", "peer"} {
-		load := n.LoadConfig(keyPrefix, workload.MixWithHandles)
+		load := n.NewLoadConfig(keyPrefix, workload.MixWithHandles)
 		load.Workload.Seed += uint64(1 + 2*len(n.stops) + i)
 		load.OpsPerSecond, load.AckLevel, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
-			_, err := n.recording.Send(ctx, load)
+			_, err := n.recording.SendLoad(ctx, load)
 			return err
 		})
 	}

@@ -44,8 +44,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "pause", Value: 5 * time.Second, Usage: "between two changes", Validator: experiment.AtLeast(time.Second)},
 			&cli.FloatFlag{Name: "rate", Value: 200, Usage: "operations per second on the routers of the first two regions", Validator: experiment.AtLeast(10.0)},
 		},
-		ShortFlags: map[string]string{"rounds": "1", "pause": "2s"},
-		Duration:   5 * time.Minute, ShortDuration: 100 * time.Second,
+		ShortRunFlags:     map[string]string{"rounds": "1", "pause": "2s"},
+		EstimatedDuration: 5 * time.Minute, EstimatedShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }
@@ -94,10 +94,10 @@ const keyPrefix = "members"
 // runRound runs the round r on a new cluster and checks the recorded client history.
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.RegionNames()[:initialRegions]
+		load, stay := w.NewLoadConfig(keyPrefix, mix), w.Topology.RegionNames()[:initialRegions]
 		load.Targets = load.Targets[:initialRegions]
-		r.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.Recording) error {
-			_, err := recording.SendDuring(ctx, func(ctx context.Context) error {
+		r.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+			_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 				n := &newRegionClients{World: w, recording: recording, stops: map[string]func() error{}}
 				defer n.stopAll()
 				if r.ChangesMembership {

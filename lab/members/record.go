@@ -33,7 +33,7 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 		if !one.ChangesMembership {
 			name += ", nothing changes"
 		}
-		one.Check.AddTo(&properties, name)
+		one.Check.AddPropertyRows(&properties, name)
 		writes := one.Check.SumProperties("counters", "tags", "registers")
 		r.Writes += uint64(writes.Checked - writes.Unknown)
 		one.claim(r.Group("round " + name + ": "))
@@ -44,13 +44,13 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 }
 
 func (r *Round) claim(of report.ClaimGroup) {
-	r.Check.ClaimNoViolations(of.Headline())
+	r.Check.AssertNoViolations(of.Headline())
 	if !r.ChangesMembership {
 		return
 	}
 	of.Claim(r.Check.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Check.SelfTestFailure, "true"))
 	of.Claim(r.LostRegionAcks > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.LostRegionAcks, len(r.Check.LostWrites))
-	of.Headline().ClaimConverged(r.Check.Difference)
+	of.Headline().ClaimConverged(r.Check.StateDifference)
 	served, all := []string{}, len(r.FinalStageWrites) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.FinalStageWrites)) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0

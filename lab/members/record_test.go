@@ -48,7 +48,7 @@ func TestRecord_Claims(t *testing.T) {
 		{func(_, s *Round) { s.Check.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + noViolation}},
 		{func(c, _ *Round) { c.Check.Properties[3].Violated = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
 		{func(c, _ *Round) { c.Check.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
-		{func(c, _ *Round) { c.Check.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
+		{func(c, _ *Round) { c.Check.StateDifference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.LostRegionAcks = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
 		{func(c, _ *Round) { c.FinalStageWrites["us"] = 0 }, []string{"round 1: and all of them serve"}},
 		{func(c, _ *Round) { c.Stages[1].writes[0].elapsed = 15.1 }, []string{slow}},
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{ChangesMembership: changes, Check: &experiment.CheckResult{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, Check: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

@@ -57,7 +57,7 @@ func cpuPercent() float64 {
 
 // countServing returns the number of regions in w that have not been destroyed.
 func countServing(w *experiment.World) int {
-	return len(slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return w.LostDisks[name] }))
+	return len(slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return w.RegionsLosingDisks[name] }))
 }
 
 func (s *Stage) seconds() float64 { return s.End.Sub(s.Begin).Seconds() }

@@ -71,7 +71,7 @@ func (h *faultSearch) play(ctx context.Context, p plan, name string) (*outcome, 
 	begun := time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
 	err = lab.WithWorld(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
-		w.LostDisks, w.Skew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
+		w.RegionsLosingDisks, w.ExtraExpirySkew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
 		w.HasOtherWriters = p.load.erasing.people > 0 || p.load.pinHome != "" || p.load.absentRegion != ""
 		err := o.runAndCheck(ctx, w, p)
 		if o.brokenPromise != "" {
@@ -102,15 +102,15 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	}
 	scenario.ContinueOnError = true
 	m := &membershipChanger{world: w, steps: changes}
-	loads, err := p.load.clientConfigs(w.Topology, w.LostDisks, p.hasVerb("swap"))
+	loads, err := p.load.clientConfigs(w.Topology, w.RegionsLosingDisks, p.hasVerb("swap"))
 	if err != nil {
 		return err
 	}
 	result, err := o.runWithWatchers(ctx, w, p, func() (*experiment.CheckResult, error) {
-		return w.RecordAndCheck(ctx, loads[0], func(result experiment.Recording) error {
+		return w.RecordAndCheck(ctx, loads[0], func(result experiment.HistoryRecording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
-					_, err := result.SendDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
+					_, err := result.SendLoadsDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
 					return o.recordIfBroken(err)
 				})
 			})
@@ -184,8 +184,8 @@ func (o *outcome) recordIfBroken(err error) error {
 
 func (o *outcome) recordAudit(result *experiment.CheckResult) {
 	o.operations, o.inconclusive = result.Operations, result.Inconclusive()
-	if result.Difference != "" {
-		o.brokenPromise, o.detail = "all regions hold the same", result.Difference
+	if result.StateDifference != "" {
+		o.brokenPromise, o.detail = "all regions hold the same", result.StateDifference
 		return
 	}
 	for _, p := range result.Properties {

@@ -65,7 +65,7 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 		watching.Go(func() { a.watchAndMove(ctx, base, one, r) })
 	}
 	result, err := play()
-	if err != nil || result.Difference != "" || result.Err() != nil {
+	if err != nil || result.StateDifference != "" || result.Err() != nil {
 		return result, err
 	}
 	return result, o.checkWatchers(ctx, a, p, result)
@@ -125,7 +125,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
 func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, result *experiment.CheckResult) error {
-	all, err := a.world.AppliedByAny(a.world.Topology.RegionNames()...)
+	all, err := a.world.MaxAppliedVector(a.world.Topology.RegionNames()...)
 	if err != nil {
 		return err
 	}

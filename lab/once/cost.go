@@ -105,7 +105,7 @@ type handleLatency struct {
 // with up to three owner regions, concurrently.
 func timeHandles(ctx context.Context, w *experiment.World) (costs []*handleLatency, err error) {
 	regions := w.Topology.RegionNames()
-	if err := w.AwaitOwners(ctx, regions...); err != nil {
+	if err := w.AwaitHandleOwners(ctx, regions...); err != nil {
 		return nil, err
 	}
 	w.Logf("timing claims, and batches with names")

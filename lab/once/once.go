@@ -39,8 +39,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "away", Value: 3 * time.Second, Usage: "how long a fault lasts", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often each kind of batch is timed", Validator: experiment.AtLeast(1)},
 		},
-		ShortFlags: map[string]string{"orders": "600", "rate": "50", "rounds": "1", "away": "2s", "turns": "3"},
-		Duration:   5 * time.Minute, ShortDuration: 90 * time.Second,
+		ShortRunFlags:     map[string]string{"orders": "600", "rate": "50", "rounds": "1", "away": "2s", "turns": "3"},
+		EstimatedDuration: 5 * time.Minute, EstimatedShortDuration: 90 * time.Second,
 		Run: run,
 	}
 }
@@ -80,6 +80,6 @@ func (f *findings) measure(ctx context.Context, w *experiment.World) (err error)
 	if f.Plain, err = runOrders(ctx, w, false); err != nil {
 		return err
 	}
-	f.Difference = w.Difference(ctx)
+	f.Difference = w.StateDifference(ctx)
 	return nil
 }

@@ -34,9 +34,9 @@ func CRDT() experiment.Experiment {
 			&cli.IntFlag{Name: "pairs", Value: 10_000, Usage: "of writes, for each class"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 		},
-		ShortFlags:           map[string]string{"pairs": "500"},
+		ShortRunFlags:        map[string]string{"pairs": "500"},
 		SupportsRunningWorld: true,
-		Duration:             2 * time.Minute, ShortDuration: 25 * time.Second,
+		EstimatedDuration:    2 * time.Minute, EstimatedShortDuration: 25 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				classes := workload.MergeableClasses()

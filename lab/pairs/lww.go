@@ -37,9 +37,9 @@ func LWW() experiment.Experiment {
 			&cli.IntSliceFlag{Name: "scene", Usage: "by its `NUMBER` in the record; repeatable", DefaultText: "all"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 		},
-		ShortFlags:           map[string]string{"pairs": "500"},
+		ShortRunFlags:        map[string]string{"pairs": "500"},
 		SupportsRunningWorld: true,
-		Duration:             5 * time.Minute, ShortDuration: 2 * time.Minute,
+		EstimatedDuration:    5 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
 		Run: runScenarios,
 	}
 }

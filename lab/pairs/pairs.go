@@ -64,7 +64,7 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 	if err != nil {
 		return nil, err
 	}
-	f := &Finding{Difference: w.Difference(ctx), Pairs: make([]Outcome, len(runs))}
+	f := &Finding{Difference: w.StateDifference(ctx), Pairs: make([]Outcome, len(runs))}
 	for i, run := range runs {
 		if err := f.Pairs[i].check(ctx, run, shots[i]); err != nil {
 			return nil, err

@@ -37,13 +37,13 @@ func Partition() experiment.Experiment {
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long the two are apart"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "writes per second on both"},
 		},
-		ShortFlags:           map[string]string{"cut": "12s"},
+		ShortRunFlags:        map[string]string{"cut": "12s"},
 		SupportsRunningWorld: true,
-		Duration:             3 * time.Minute, ShortDuration: 70 * time.Second,
+		EstimatedDuration:    3 * time.Minute, EstimatedShortDuration: 70 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			without, with := *l.BaseTopology(), *l.BaseTopology()
 			without.Relay.Enabled, with.Relay.Enabled = false, true
-			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&without, &with}, measurePartition)
+			findings, err := experiment.MeasureEachTopology(ctx, l, []*topology.Topology{&without, &with}, measurePartition)
 			if err != nil {
 				return err
 			}
@@ -124,7 +124,7 @@ type appliedVectors [2]crdt.Vector
 
 func readVectors(w *experiment.World) (a appliedVectors, err error) {
 	for i, side := range sides {
-		if a[i], err = w.Applied(side); err != nil {
+		if a[i], err = w.AppliedVector(side); err != nil {
 			return a, err
 		}
 	}

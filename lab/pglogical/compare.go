@@ -64,8 +64,8 @@ func Experiment() experiment.Experiment {
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
 			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: experiment.Between(2, maxRows)},
 		},
-		ShortFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
-		Run:        run,
+		ShortRunFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
+		Run:           run,
 	}
 }
 

@@ -73,7 +73,7 @@ func (t *trial) runPhase(ctx context.Context, beside string, step func() error) 
 
 // underLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
 func (t *trial) underLoad(ctx context.Context, do func() error) (measure.LatencyRow, error) {
-	cfg := t.LoadConfig("load", workload.DefaultMix)
+	cfg := t.NewLoadConfig("load", workload.DefaultMix)
 	cfg.Workload.ReadPercent, cfg.Targets, cfg.Regions = 0, gen.RegionEndpoints(t.Topology), nil
 	load, err := gen.New(cfg)
 	if err != nil {

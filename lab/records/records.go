@@ -37,8 +37,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 10 * time.Second, Usage: "how long one turn lasts", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each turn is measured", Validator: experiment.AtLeast(1)},
 		},
-		ShortFlags: map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
-		Duration:   20 * time.Minute, ShortDuration: 100 * time.Second,
+		ShortRunFlags:     map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
+		EstimatedDuration: 20 * time.Minute, EstimatedShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }
@@ -68,7 +68,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				return err
 			}
 		}
-		t.FinalDifference = w.Difference(ctx)
+		t.FinalDifference = w.StateDifference(ctx)
 		return nil
 	})
 	if err != nil {

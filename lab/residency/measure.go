@@ -42,7 +42,7 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 			}
 		}
 	}
-	f.Difference = w.Difference(ctx)
+	f.Difference = w.StateDifference(ctx)
 	if err := f.checkLedgers(w); err != nil {
 		return err
 	}

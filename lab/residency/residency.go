@@ -34,12 +34,12 @@ For example: pangea exp residency, or pangea exp residency -short`
 // Experiment returns the experiment that checks the data residency of pinned records.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
-		Name:       "residency",
-		Usage:      "write records that have to stay in eu, break things, and search the other regions for them",
-		Help:       help,
-		Flags:      []cli.Flag{&cli.IntFlag{Name: "rounds", Value: 5, Usage: "how often each fault happens", Validator: experiment.AtLeast(1)}},
-		ShortFlags: map[string]string{"rounds": "1"},
-		Duration:   4 * time.Minute, ShortDuration: 100 * time.Second,
+		Name:              "residency",
+		Usage:             "write records that have to stay in eu, break things, and search the other regions for them",
+		Help:              help,
+		Flags:             []cli.Flag{&cli.IntFlag{Name: "rounds", Value: 5, Usage: "how often each fault happens", Validator: experiment.AtLeast(1)}},
+		ShortRunFlags:     map[string]string{"rounds": "1"},
+		EstimatedDuration: 4 * time.Minute, EstimatedShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }

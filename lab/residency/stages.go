@@ -114,7 +114,7 @@ func (t *trial) restore(ctx context.Context) error {
 // upgrade simulates a rolling upgrade by swapping each region's binary for the same build.
 func (t *trial) upgrade(ctx context.Context) error {
 	for _, name := range t.Topology.RegionNames() {
-		program, err := t.Program(ctx, "region")
+		program, err := t.ProgramCommand(ctx, "region")
 		if err != nil {
 			return err
 		}

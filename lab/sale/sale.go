@@ -37,8 +37,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
 		},
-		ShortFlags: map[string]string{"pieces": "1500", "handles": "60", "rate": "100", "cut": "8s", "turns": "2"},
-		Duration:   10 * time.Minute, ShortDuration: 2 * time.Minute,
+		ShortRunFlags:     map[string]string{"pieces": "1500", "handles": "60", "rate": "100", "cut": "8s", "turns": "2"},
+		EstimatedDuration: 10 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
 		Run: run,
 	}
 }
@@ -97,6 +97,6 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (er
 	if f.Handles, err = p.scaled(w.Int("handles")).sell(ctx, w, byHandles("sale")); err != nil {
 		return err
 	}
-	f.Differs = w.Difference(ctx)
+	f.Differs = w.StateDifference(ctx)
 	return nil
 }

@@ -107,7 +107,7 @@ func byHandles(prefix string) strategy {
 			for unit := range units {
 				free <- prefix + ":" + strconv.Itoa(unit)
 			}
-			return w.AwaitOwners(ctx, w.Topology.RegionNames()...)
+			return w.AwaitHandleOwners(ctx, w.Topology.RegionNames()...)
 		},
 		buy: func(at *client.Client, buyer int) outcome {
 			select {

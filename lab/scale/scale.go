@@ -51,7 +51,7 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 30 * time.Second, Usage: "how long a trial lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each point is measured", Validator: experiment.AtLeast(1)},
 		),
-		ShortFlags: map[string]string{
+		ShortRunFlags: map[string]string{
 			"rates": "500,1500", "rows": "1000,20000", "values": "10,1000", "steady": "500", "duration": "4s", "rounds": "1",
 		},
 		Run: run,
@@ -125,7 +125,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 		}
 		p.Steady = append(p.Steady, steady)
 	}
-	p.Difference = w.Difference(ctx)
+	p.Difference = w.StateDifference(ctx)
 	return p, nil
 }
 

@@ -45,9 +45,9 @@ func Causal() experiment.Experiment {
 			&cli.IntFlag{Name: "pairs", Value: 2000, Usage: "how many, with the wait and without"},
 			&cli.FloatFlag{Name: "rate", Value: 40, Usage: "pairs that begin in a second"},
 		},
-		ShortFlags:           map[string]string{"pairs": "200"},
+		ShortRunFlags:        map[string]string{"pairs": "200"},
 		SupportsRunningWorld: true,
-		Duration:             3 * time.Minute, ShortDuration: time.Minute,
+		EstimatedDuration:    3 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: runCausal,
 	}
 }
@@ -64,7 +64,7 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 		}
 		worlds = append(worlds, &w)
 	}
-	findings, err := experiment.Measure(ctx, l, worlds, measureCausality)
+	findings, err := experiment.MeasureEachTopology(ctx, l, worlds, measureCausality)
 	if err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err
 	if err := f.countResurrections(p, removals); err != nil {
 		return nil, err
 	}
-	f.Difference = w.Difference(ctx)
+	f.Difference = w.StateDifference(ctx)
 	f.SelfTestPassed = f.SelfTestPassed && p.detectsResurrection(removals)
 	return f, ctx.Err()
 }

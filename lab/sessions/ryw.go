@@ -34,9 +34,9 @@ func RYW() experiment.Experiment {
 		Usage:                "read one's own writes, pinned to a region and hopping between two",
 		Help:                 rywHelp,
 		Flags:                []cli.Flag{&cli.IntFlag{Name: "writes", Value: 2000, Usage: "of each client, of which there are two in a region"}},
-		ShortFlags:           map[string]string{"writes": "200"},
+		ShortRunFlags:        map[string]string{"writes": "200"},
 		SupportsRunningWorld: true,
-		Duration:             time.Minute, ShortDuration: 35 * time.Second,
+		EstimatedDuration:    time.Minute, EstimatedShortDuration: 35 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				var counts []*ReadStats

@@ -37,9 +37,9 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 30 * time.Minute, Usage: "how long the load lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.FloatFlag{Name: "memory", Value: 300, Usage: "what a region may take, in `MB`", Validator: experiment.AtLeast(0.0)},
 		),
-		ShortFlags:           map[string]string{"rate": "1000", "duration": "20s"},
+		ShortRunFlags:        map[string]string{"rate": "1000", "duration": "20s"},
 		SupportsRunningWorld: true,
-		Duration:             31 * time.Minute, ShortDuration: 40 * time.Second,
+		EstimatedDuration:    31 * time.Minute, EstimatedShortDuration: 40 * time.Second,
 		Run: run,
 	}
 }
@@ -53,7 +53,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	var difference string
 	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) (err error) {
 		if found, err = asked.WithRate(l.Float("rate"), l.Duration("duration")).RunTrial(ctx, w); err == nil {
-			difference = w.Difference(ctx)
+			difference = w.StateDifference(ctx)
 		}
 		return err
 	})

@@ -36,8 +36,8 @@ func Experiment() experiment.Experiment {
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "of a turn without watchers and one with them", Validator: experiment.AtLeast(1)},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "of a turn", Validator: experiment.AtLeast(time.Second)},
 		},
-		ShortFlags: map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
-		Duration:   4 * time.Minute, ShortDuration: time.Minute,
+		ShortRunFlags:     map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
+		EstimatedDuration: 4 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				t := newTrial(w)
