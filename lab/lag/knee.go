@@ -7,16 +7,16 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// round holds the trials of one pass through all write rates, from the lowest to the highest.
-type round []*load.Trial
+// rampTrials holds the trials of one pass through all write rates, from the lowest to the highest.
+type rampTrials []*load.Trial
 
-// maxLagRatio is the factor by which the median visibility lag may exceed its value at the lowest write rate. Beyond
+// maxLagGrowthFactor is the factor by which the median visibility lag may exceed its value at the lowest write rate. Beyond
 // that, the link counts as falling behind.
-const maxLagRatio = 2
+const maxLagGrowthFactor = 2
 
-// knee returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
+// maxRateBeforeLag returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
 // is 0 if the lag grew at the first step.
-func (r round) knee(link string) (rate float64, grew bool) {
+func (r rampTrials) maxRateBeforeLag(link string) (rate float64, grew bool) {
 	for _, step := range r {
 		if r.lagGrew(step, link) {
 			return rate, true
@@ -28,7 +28,7 @@ func (r round) knee(link string) (rate float64, grew bool) {
 
 // lagGrew reports whether the replication lag of link grew during the trial step. A statistically significant slope
 // alone is not enough: a round tests 72 series, so two or three flat ones appear to rise by chance.
-func (r round) lagGrew(step *load.Trial, link string) bool {
+func (r rampTrials) lagGrew(step *load.Trial, link string) bool {
 	base, ok := findLink(r[0], link)
 	l, known := findLink(step, link)
 	if !ok || !known || l.VisibilityLag.Count == 0 {
@@ -36,7 +36,7 @@ func (r round) lagGrew(step *load.Trial, link string) bool {
 	}
 	return !step.Drained() ||
 		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.Delay.Seconds()) ||
-		l.VisibilityLag.P50 > maxLagRatio*max(base.VisibilityLag.P50, l.Delay)
+		l.VisibilityLag.P50 > maxLagGrowthFactor*max(base.VisibilityLag.P50, l.Delay)
 }
 
 func findLink(step *load.Trial, link string) (load.Link, bool) {
@@ -47,13 +47,13 @@ func findLink(step *load.Trial, link string) (load.Link, bool) {
 	return step.Links[i], true
 }
 
-// lowestKnee returns the highest write rate that every link sustained in every round before its lag grew (the knee),
+// lowestKneeRate returns the highest write rate that every link sustained in every round before its lag grew (the knee),
 // and whether any lag grew. If none grew, it returns the highest rate that every round achieved.
-func lowestKnee(rounds []round) (rate float64, any bool) {
+func lowestKneeRate(rounds []rampTrials) (rate float64, any bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {
 		for _, l := range steps[0].Links {
-			knee, grew := steps.knee(l.Name)
+			knee, grew := steps.maxRateBeforeLag(l.Name)
 			if grew && !any {
 				rate, any = knee, true
 			}

@@ -62,7 +62,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	var rounds []round
+	var rounds []rampTrials
 	var difference string
 	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		for i := range l.Int("rounds") {
@@ -82,12 +82,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(buildRecord(rounds, difference))
 }
 
-// unpaced is the Load.Rate that means "as fast as possible". The last step of each round uses it.
-const unpaced = 0
+// unlimitedRate is the Load.Rate that means "as fast as possible". The last step of each round uses it.
+const unlimitedRate = 0
 
 // runRamp runs one trial at each configured write rate, followed by a trial without a rate limit. It skips the
 // remaining rates once the regions are saturated.
-func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
+func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed rampTrials, err error) {
 	try := func(rate float64) (*load.Trial, error) {
 		step, err := asked.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
 		if err == nil {
@@ -105,7 +105,7 @@ func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed
 			break
 		}
 	}
-	_, err = try(unpaced)
+	_, err = try(unlimitedRate)
 	return climbed, err
 }
 

@@ -46,29 +46,29 @@ func TestKnee(t *testing.T) {
 		"nobody saw a write there": {unseen, true},
 		"is not there":             {&load.Trial{AchievedRate: 2990}, true},
 	} {
-		r := round{step(1000, 990, base, 0), step(2000, 1990, base, 0), c.third}
+		r := rampTrials{step(1000, 990, base, 0), step(2000, 1990, base, 0), c.third}
 		want := 1990.0
 		if !c.grew {
 			want = 2990
 		}
-		if rate, grew := r.knee(link); rate != want || grew != c.grew {
+		if rate, grew := r.maxRateBeforeLag(link); rate != want || grew != c.grew {
 			t.Errorf("%s: got a knee at %v, %v; want %v, %v", name, rate, grew, want, c.grew)
 		}
 	}
-	at := round{step(1000, 990, base, 0.01)}
-	if rate, grew := at.knee(link); rate != 0 || !grew {
+	at := rampTrials{step(1000, 990, base, 0.01)}
+	if rate, grew := at.maxRateBeforeLag(link); rate != 0 || !grew {
 		t.Errorf("it grows at once: got %v, %v", rate, grew)
 	}
 }
 
 // A round that was cut short has fewer steps; the one without a pace is the last.
 func TestByRate(t *testing.T) {
-	rounds := []round{
-		{step(1000, 990, 1, 0), step(unpaced, 5000, 1, 0)},
-		{step(1000, 991, 1, 0), step(2000, 1990, 1, 0), step(unpaced, 5001, 1, 0)},
+	rounds := []rampTrials{
+		{step(1000, 990, 1, 0), step(unlimitedRate, 5000, 1, 0)},
+		{step(1000, 991, 1, 0), step(2000, 1990, 1, 0), step(unlimitedRate, 5001, 1, 0)},
 	}
 	levels := groupByRate(rounds)
-	if len(levels) != 3 || levels[0][0].Load.Rate != 1000 || levels[1][0].Load.Rate != 2000 || levels[2][0].Load.Rate != unpaced {
+	if len(levels) != 3 || levels[0][0].Load.Rate != 1000 || levels[1][0].Load.Rate != 2000 || levels[2][0].Load.Rate != unlimitedRate {
 		t.Fatalf("got %+v", levels)
 	}
 	for i, want := range []int{2, 1, 2} {

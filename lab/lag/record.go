@@ -13,14 +13,14 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func buildRecord(rounds []round, difference string) *report.Record {
+func buildRecord(rounds []rampTrials, difference string) *report.Record {
 	levels, links := groupByRate(rounds), rounds[0][0].Links
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
 		Description: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
 			"without a pace, by wrk straight at the regions. Each step is evaluated over its last two thirds, and starts when all regions have all.",
 			rounds[0][0].Load.Duration, len(rounds)),
-		Tables:  []report.Table{kneesTable(rounds, links), stepsTable(levels, links)},
+		Tables:  []report.Table{kneeRatesTable(rounds, links), stepsTable(levels, links)},
 		Charts:  charts(levels, links),
 		Figures: rounds,
 	}
@@ -35,7 +35,7 @@ func buildRecord(rounds []round, difference string) *report.Record {
 			stuck++
 		}
 	}
-	knee, grew := lowestKnee(rounds)
+	knee, grew := lowestKneeRate(rounds)
 	found := fmt.Sprintf("%d of %d links; up to %.0f writes/s none does", len(grewAtOnce), len(links), knee)
 	if !grew {
 		found += ", which is all that regions take"
@@ -49,7 +49,7 @@ func buildRecord(rounds []round, difference string) *report.Record {
 
 // groupByRate groups the trials of all rounds by offered rate, in ascending order. Trials without a rate limit come
 // last.
-func groupByRate(rounds []round) (levels [][]*load.Trial) {
+func groupByRate(rounds []rampTrials) (levels [][]*load.Trial) {
 	all := slices.Concat(rounds...)
 	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(sortKey(a), sortKey(b)) })
 	for i, step := range all {
@@ -62,21 +62,21 @@ func groupByRate(rounds []round) (levels [][]*load.Trial) {
 }
 
 func sortKey(step *load.Trial) float64 {
-	if step.Load.Rate == unpaced {
+	if step.Load.Rate == unlimitedRate {
 		return math.Inf(1)
 	}
 	return step.Load.Rate
 }
 
-func kneesTable(rounds []round, links []load.Link) report.Table {
+func kneeRatesTable(rounds []rampTrials, links []load.Link) report.Table {
 	t := report.Table{
 		Caption: "The knee of each link: the highest rate, in writes/s on all regions, before the first step at which its lag grew.",
 		Header:  []string{"link", "median", "each round"},
 	}
 	for _, l := range links {
 		var each []string
-		median := trend.SummariseBy(rounds, func(r round) float64 {
-			rate, grew := r.knee(l.Name)
+		median := trend.SummariseBy(rounds, func(r rampTrials) float64 {
+			rate, grew := r.maxRateBeforeLag(l.Name)
 			text := fmt.Sprintf("%.0f", rate)
 			if !grew {
 				text = "none up to " + text
@@ -100,7 +100,7 @@ func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
 	for _, level := range levels {
 		var shown []string
 		for _, l := range links {
-			shown = append(shown, trend.SummariseBy(level, visibilityLag(l.Name, p50)).FormatRange("%.0f"))
+			shown = append(shown, trend.SummariseBy(level, visibilityLagGetter(l.Name, visibilityLagP50)).FormatRange("%.0f"))
 		}
 		t.Add(level[0].Load.DescribeRate(), trend.SummariseBy(level, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(level, (*load.Trial).WriteP99).FormatRange("%.1f"),
 			trend.SummariseBy(level, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(level, (*load.Trial).DrainSeconds).FormatRange("%.2f"), shown)
@@ -108,12 +108,12 @@ func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
 	return t
 }
 
-func p50(l load.Link) time.Duration { return l.VisibilityLag.P50 }
-func p99(l load.Link) time.Duration { return l.VisibilityLag.P99 }
+func visibilityLagP50(l load.Link) time.Duration { return l.VisibilityLag.P50 }
+func visibilityLagP99(l load.Link) time.Duration { return l.VisibilityLag.P99 }
 
-// visibilityLag returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
-func visibilityLag(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
-	return linkMetric(link, func(l load.Link) float64 {
+// visibilityLagGetter returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
+func visibilityLagGetter(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
+	return linkMetricGetter(link, func(l load.Link) float64 {
 		if l.VisibilityLag.Count == 0 {
 			return math.NaN()
 		}
@@ -121,9 +121,9 @@ func visibilityLag(link string, quantile func(load.Link) time.Duration) func(*lo
 	})
 }
 
-// linkMetric returns a function that extracts one value from a trial, by calling figure on the named link's statistics.
+// linkMetricGetter returns a function that extracts one value from a trial, by calling figure on the named link's statistics.
 // That function returns NaN if the trial lacks the link.
-func linkMetric(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
+func linkMetricGetter(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := findLink(step, link); ok {
 			return figure(l)
@@ -151,9 +151,9 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 	late := chart("From a write's acknowledgement to its being read elsewhere: p99", "ms", true)
 	rising := chart("How fast the lag rises while the load stays the same", "ms per second", false)
 	for _, l := range links {
-		add(&middle, l.Name, visibilityLag(l.Name, p50))
-		add(&late, l.Name, visibilityLag(l.Name, p99))
-		add(&rising, l.Name, linkMetric(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
+		add(&middle, l.Name, visibilityLagGetter(l.Name, visibilityLagP50))
+		add(&late, l.Name, visibilityLagGetter(l.Name, visibilityLagP99))
+		add(&rising, l.Name, linkMetricGetter(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
 	}
 	latency := chart("Latency in the client's region: p99", "ms", true)
 	add(&latency, "write", (*load.Trial).WriteP99)
