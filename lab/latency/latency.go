@@ -48,7 +48,7 @@ func Experiment() experiment.Experiment {
 				if err != nil {
 					return err
 				}
-				return l.SaveRecord(f.record())
+				return l.SaveRecord(f.buildRecord())
 			})
 		},
 	}
@@ -57,8 +57,8 @@ func Experiment() experiment.Experiment {
 // WriteKind classifies a write by the client's region and, for a handle (unique name), by the region that owns the
 // handle.
 type WriteKind struct {
-	Region string `json:"region"` // region of the client
-	Owner  string `json:"owner"`  // region that owns the written handle (unique name); empty for a profile write, which is local
+	ClientRegion string `json:"region"` // region of the client
+	OwnerRegion  string `json:"owner"`  // region that owns the written handle (unique name); empty for a profile write, which is local
 }
 
 // Stats holds the latency statistics of one WriteKind.
@@ -72,8 +72,8 @@ type Stats struct {
 	Max    time.Duration `json:"max_ns"`
 }
 
-// Finding holds the latencies of all kinds of writes, and the control measurement with a slower link.
-type Finding struct {
+// Results holds the latencies of all kinds of writes, and the control measurement with a slower link.
+type Results struct {
 	Stats    []Stats        `json:"costs"`
 	SlowLink SlowLinkResult `json:"stretch"`
 }
@@ -81,13 +81,13 @@ type Finding struct {
 // SlowLinkResult holds two latencies measured after ExtraRTT was added to one link: that of a write that crosses the
 // link, and that of a local write.
 type SlowLinkResult struct {
-	ExtraRTT    time.Duration `json:"by_ns"`
-	RemoteClaim Stats         `json:"across"`
-	Profile     Stats         `json:"profile"`
+	ExtraRTT          time.Duration `json:"by_ns"`
+	RemoteHandleWrite Stats         `json:"across"`
+	LocalProfileWrite Stats         `json:"profile"`
 }
 
 const (
-	maxLatency = time.Minute
+	maxRecordableLatency = time.Minute
 	// warmUpWrites is the number of initial writes that are not timed, while connections and query plans are set up.
 	warmUpWrites = 20
 	// writeInterval is the minimum interval between two writes of a client.
@@ -95,28 +95,28 @@ const (
 )
 
 // measure times all kinds of writes. The world must have no other load.
-func measure(ctx context.Context, w *experiment.World) (*Finding, error) {
+func measure(ctx context.Context, w *experiment.World) (*Results, error) {
 	if err := w.AwaitHandleOwners(ctx, w.Topology.RegionNames()...); err != nil {
 		return nil, err
 	}
-	m := &measurement{World: w}
+	m := &latencyMeasurer{World: w}
 	var kinds []WriteKind
 	for _, name := range w.Topology.RegionNames() {
-		kinds = append(kinds, WriteKind{Region: name})
+		kinds = append(kinds, WriteKind{ClientRegion: name})
 		for _, owner := range w.Topology.RegionNames() {
-			kinds = append(kinds, WriteKind{Region: name, Owner: owner})
+			kinds = append(kinds, WriteKind{ClientRegion: name, OwnerRegion: owner})
 		}
 	}
 	costs, err := m.measureKinds(ctx, kinds, w.Int("writes"))
 	if err != nil {
 		return nil, err
 	}
-	f := &Finding{Stats: costs}
+	f := &Results{Stats: costs}
 	f.SlowLink, err = m.measureSlowLink(ctx)
 	return f, err
 }
 
-type measurement struct {
+type latencyMeasurer struct {
 	*experiment.World
 	keyCounter atomic.Int64
 }
@@ -124,14 +124,14 @@ type measurement struct {
 // sampleCount returns how many writes of this kind to time: n for writes to handles (unique names), and ten times as
 // many for profile writes.
 func (k WriteKind) sampleCount(n int) int {
-	if k.Owner == "" {
+	if k.OwnerRegion == "" {
 		return 10 * n // profile writes are fast, and their p99 needs more samples
 	}
 	return n
 }
 
 // measureKinds measures the given kinds of writes concurrently.
-func (m *measurement) measureKinds(ctx context.Context, kinds []WriteKind, writes int) ([]Stats, error) {
+func (m *latencyMeasurer) measureKinds(ctx context.Context, kinds []WriteKind, writes int) ([]Stats, error) {
 	total := 0
 	for _, kind := range kinds {
 		total += warmUpWrites + kind.sampleCount(writes)
@@ -153,16 +153,16 @@ func (m *measurement) measureKinds(ctx context.Context, kinds []WriteKind, write
 }
 
 // measureKind times sequential writes of one kind, and calls step before each write.
-func (m *measurement) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
-	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.Region, kind.Owner)}
-	times := hdrhistogram.New(1, maxLatency.Microseconds(), 3)
+func (m *latencyMeasurer) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
+	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.ClientRegion, kind.OwnerRegion)}
+	times := hdrhistogram.New(1, maxRecordableLatency.Microseconds(), 3)
 	tick := time.NewTicker(writeInterval)
 	defer tick.Stop()
 	for i := -warmUpWrites; i < writes && ctx.Err() == nil; i++ {
 		step()
 		name := m.nextKey(kind)
 		sent := time.Now()
-		response, err := m.Regions[kind.Region].Do(write(kind, name), nil)
+		response, err := m.Regions[kind.ClientRegion].Do(writeRequest(kind, name), nil)
 		if err != nil || response.Status/100 != 2 {
 			cost.Failed++
 		} else if i < 0 {
@@ -182,17 +182,17 @@ func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
 }
 
 // nextKey returns an unused key. If kind names an owner region, the key falls into one of that region's shards.
-func (m *measurement) nextKey(kind WriteKind) string {
+func (m *latencyMeasurer) nextKey(kind WriteKind) string {
 	for {
 		name := fmt.Sprintf("tax-%d-%d", m.Seed(), m.keyCounter.Add(1))
-		if kind.Owner == "" || m.Topology.Handles.Owner(name) == kind.Owner {
+		if kind.OwnerRegion == "" || m.Topology.Handles.Owner(name) == kind.OwnerRegion {
 			return name
 		}
 	}
 }
 
-func write(kind WriteKind, name string) request.Request {
-	if kind.Owner == "" {
+func writeRequest(kind WriteKind, name string) request.Request {
+	if kind.OwnerRegion == "" {
 		return request.PutProfile(name, []byte(`{"name":"Ada"}`))
 	}
 	return request.Claim(name, "user:1")
@@ -200,7 +200,7 @@ func write(kind WriteKind, name string) request.Request {
 
 // measureSlowLink adds latency between the first two regions. It then times writes to handles (unique names) that must
 // cross that link, and local profile writes.
-func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, err error) {
+func (m *latencyMeasurer) measureSlowLink(ctx context.Context) (s SlowLinkResult, err error) {
 	a, b := m.Topology.RegionNames()[0], m.Topology.RegionNames()[1]
 	s.ExtraRTT = 100 * time.Millisecond
 	network := links.Open(m.Topology)
@@ -208,10 +208,10 @@ func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, er
 	if err := network.SetLatency(ctx, a, b, m.Topology.RoundTripTime(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
 		return s, err
 	}
-	costs, err := m.measureKinds(ctx, []WriteKind{{Region: a, Owner: b}, {Region: a}}, max(20, m.Int("writes")/10))
+	costs, err := m.measureKinds(ctx, []WriteKind{{ClientRegion: a, OwnerRegion: b}, {ClientRegion: a}}, max(20, m.Int("writes")/10))
 	if err != nil {
 		return s, err
 	}
-	s.RemoteClaim, s.Profile = costs[0], costs[1]
+	s.RemoteHandleWrite, s.LocalProfileWrite = costs[0], costs[1]
 	return s, network.ResetLatency(context.WithoutCancel(ctx))
 }

@@ -13,8 +13,8 @@ import (
 // maxLocalLatency limits the p99 of a write that involves no other region.
 const maxLocalLatency = 15 * time.Millisecond
 
-// record returns the experiment's result record, with its table, chart and assertions.
-func (f *Finding) record() *report.Record {
+// buildRecord returns the experiment's result record, with its table, chart and assertions.
+func (f *Results) buildRecord() *report.Record {
 	r := &report.Record{
 		Title: "What a strongly consistent write costs, and where",
 		Description: "Writes from clients of each region, one after the other, on a stack without other load. A profile is committed where it is sent. " +
@@ -26,30 +26,30 @@ func (f *Finding) record() *report.Record {
 	}
 	for _, c := range f.Stats {
 		r.Writes += uint64(c.Count)
-		of := r.Group(fmt.Sprintf("from %s: ", c.Region))
+		of := r.Group(fmt.Sprintf("from %s: ", c.ClientRegion))
 		switch {
-		case c.Owner == "":
+		case c.OwnerRegion == "":
 			of.Class(workload.Profile).ClaimTiming(c.Failed == 0 && c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
-		case c.Owner != c.Region:
-			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.Owner, c.RTT),
+		case c.OwnerRegion != c.ClientRegion:
+			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.OwnerRegion, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
 		}
 	}
-	f.claimSlowLink(r)
+	f.assertSlowLinkEffect(r)
 	return r
 }
 
-// claimSlowLink validates the measurement method. It asserts that added link latency slows writes that cross the link,
+// assertSlowLinkEffect validates the measurement method. It asserts that added link latency slows writes that cross the link,
 // but not local writes.
-func (f *Finding) claimSlowLink(r *report.Record) {
+func (f *Results) assertSlowLinkEffect(r *report.Record) {
 	s := f.SlowLink
-	before, there := f.statsOf(s.RemoteClaim.WriteKind)
-	grown := s.RemoteClaim.P50 - before.P50
-	r.ClaimTiming(there && s.RemoteClaim.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
-	r.ClaimTiming(s.Profile.Count > 0 && s.Profile.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.Profile.P50))
+	before, there := f.statsOf(s.RemoteHandleWrite.WriteKind)
+	grown := s.RemoteHandleWrite.P50 - before.P50
+	r.ClaimTiming(there && s.RemoteHandleWrite.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
+	r.ClaimTiming(s.LocalProfileWrite.Count > 0 && s.LocalProfileWrite.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalProfileWrite.P50))
 }
 
-func (f *Finding) statsOf(k WriteKind) (Stats, bool) {
+func (f *Results) statsOf(k WriteKind) (Stats, bool) {
 	i := slices.IndexFunc(f.Stats, func(c Stats) bool { return c.WriteKind == k })
 	if i < 0 {
 		return Stats{}, false
@@ -57,13 +57,13 @@ func (f *Finding) statsOf(k WriteKind) (Stats, bool) {
 	return f.Stats[i], true
 }
 
-func (f *Finding) table() report.Table {
+func (f *Results) table() report.Table {
 	t := report.Table{Header: []string{"write", "round trip to the owner", "p50 ms", "p99 ms", "max ms", "tax ms", "failed"}}
 	for _, c := range f.Stats {
-		name, way, tax := "profile in "+c.Region, "–", "–"
-		if c.Owner != "" {
-			name, way = fmt.Sprintf("handle of %s, from %s", c.Owner, c.Region), c.RTT.String()
-			if profile, there := f.statsOf(WriteKind{Region: c.Region}); there {
+		name, way, tax := "profile in "+c.ClientRegion, "–", "–"
+		if c.OwnerRegion != "" {
+			name, way = fmt.Sprintf("handle of %s, from %s", c.OwnerRegion, c.ClientRegion), c.RTT.String()
+			if profile, there := f.statsOf(WriteKind{ClientRegion: c.ClientRegion}); there {
 				tax = report.Milliseconds(c.P50 - profile.P50)
 			}
 		}
@@ -74,15 +74,15 @@ func (f *Finding) table() report.Table {
 
 // chart plots the median latency of claiming a handle (unique name) against the round-trip time to the region that owns
 // it. Each client region has one curve.
-func (f *Finding) chart() report.Chart {
+func (f *Results) chart() report.Chart {
 	c := report.Chart{Title: "A claim of a handle, p50", X: report.Axis{Label: "round trip to the owner, ms"}, Y: report.Axis{Label: "ms"}}
 	for _, from := range f.Stats {
-		if from.Owner != "" {
+		if from.OwnerRegion != "" {
 			continue
 		}
-		curve := report.Curve{Name: "from " + from.Region, ShowPoints: true}
+		curve := report.Curve{Name: "from " + from.ClientRegion, ShowPoints: true}
 		for _, cost := range f.Stats {
-			if cost.Region == from.Region && cost.Owner != "" {
+			if cost.ClientRegion == from.ClientRegion && cost.OwnerRegion != "" {
 				curve.Points = append(curve.Points, report.XY{X: 1000 * cost.RTT.Seconds(), Y: 1000 * cost.P50.Seconds()})
 			}
 		}

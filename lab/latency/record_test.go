@@ -10,24 +10,24 @@ import (
 const milli = time.Millisecond
 
 // sound is a measurement of two regions in which everything is as it should be.
-func sound() *Finding {
+func sound() *Results {
 	profile := func(region string) Stats {
-		return Stats{WriteKind: WriteKind{Region: region}, Count: 100, P50: 3 * milli, P99: 9 * milli}
+		return Stats{WriteKind: WriteKind{ClientRegion: region}, Count: 100, P50: 3 * milli, P99: 9 * milli}
 	}
 	handle := func(region, owner string, rtt, p50 time.Duration) Stats {
 		return Stats{WriteKind: WriteKind{region, owner}, RTT: rtt, Count: 100, P50: p50, P99: 2 * p50}
 	}
-	return &Finding{
+	return &Results{
 		Stats: []Stats{
 			profile("us"), handle("us", "us", 0, 50*milli), handle("us", "eu", 80*milli, 130*milli),
 			profile("eu"), handle("eu", "us", 80*milli, 130*milli), handle("eu", "eu", 0, 50*milli),
 		},
-		SlowLink: SlowLinkResult{ExtraRTT: 100 * milli, RemoteClaim: handle("us", "eu", 80*milli, 230*milli), Profile: profile("us")},
+		SlowLink: SlowLinkResult{ExtraRTT: 100 * milli, RemoteHandleWrite: handle("us", "eu", 80*milli, 230*milli), LocalProfileWrite: profile("us")},
 	}
 }
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.WantBroken(t, sound().record())
+	reporttest.WantBroken(t, sound().buildRecord())
 	const (
 		local   = "from us: a profile write completes within 15 ms (p99)"
 		forward = "from us: a handle of eu takes at least the 80ms round trip"
@@ -36,25 +36,25 @@ func TestRecord_Claims(t *testing.T) {
 	)
 	for _, test := range []struct {
 		want  string
-		spoil func(*Finding)
+		spoil func(*Results)
 	}{
-		{local, func(f *Finding) { f.Stats[0].P99 = 15 * milli }},
-		{local, func(f *Finding) { f.Stats[0].Failed = 1 }},
-		{local, func(f *Finding) { f.Stats[0].Count = 0 }},
-		{forward, func(f *Finding) { f.Stats[2].P50 = 79 * milli }},
-		{forward, func(f *Finding) { f.Stats[2].Failed = 1 }},
-		{longer, func(f *Finding) { f.SlowLink.RemoteClaim.P50 = 200 * milli }},
-		{longer, func(f *Finding) { f.SlowLink.RemoteClaim.Count = 0 }},
-		{same, func(f *Finding) { f.SlowLink.Profile.P50 = 100 * milli }},
+		{local, func(f *Results) { f.Stats[0].P99 = 15 * milli }},
+		{local, func(f *Results) { f.Stats[0].Failed = 1 }},
+		{local, func(f *Results) { f.Stats[0].Count = 0 }},
+		{forward, func(f *Results) { f.Stats[2].P50 = 79 * milli }},
+		{forward, func(f *Results) { f.Stats[2].Failed = 1 }},
+		{longer, func(f *Results) { f.SlowLink.RemoteHandleWrite.P50 = 200 * milli }},
+		{longer, func(f *Results) { f.SlowLink.RemoteHandleWrite.Count = 0 }},
+		{same, func(f *Results) { f.SlowLink.LocalProfileWrite.P50 = 100 * milli }},
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.WantBroken(t, f.record(), test.want)
+		reporttest.WantBroken(t, f.buildRecord(), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
-	nothing := &Finding{Stats: []Stats{{WriteKind: WriteKind{Region: "us"}}, {WriteKind: WriteKind{"us", "eu"}, RTT: 80 * milli}}}
-	reporttest.WantAllBroken(t, nothing.record())
+	nothing := &Results{Stats: []Stats{{WriteKind: WriteKind{ClientRegion: "us"}}, {WriteKind: WriteKind{"us", "eu"}, RTT: 80 * milli}}}
+	reporttest.WantAllBroken(t, nothing.buildRecord())
 }
