@@ -24,10 +24,10 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 // on goes through rounds in a world of this process.
 func on(t *testing.T, w *regiontest.World, rounds int, l load.Load) (*catchUpResults, error) {
 	t.Helper()
-	if err := load.Install(t.Context(), func(note string) { t.Log(note) }); err != nil {
+	if err := load.InstallWrk(t.Context(), func(note string) { t.Log(note) }); err != nil {
 		t.Fatal(err)
 	}
-	l.Rate, l.Write, l.Connections = 200, load.Put, 32
+	l.Rate, l.Operation, l.Connections = 200, load.Put, 32
 	f := &catchUpResults{FromRegion: "us", ToRegion: "eu", Load: l}
 	return f, f.measure(t.Context(), &experiment.World{
 		Lab: &experiment.Lab{Command: &cli.Command{Writer: t.Output()}}, Topology: w.Topology, Databases: databases{w},
@@ -47,7 +47,7 @@ func TestRun_CountsTheWholeBacklog(t *testing.T) {
 	w.OK(t, "us", "PUT", "/profile/before", "1") // is not missing
 	w.WaitConverged(t)
 	const rounds = 2
-	f, err := on(t, w, rounds, load.Load{Duration: 2 * time.Second, Rows: 10})
+	f, err := on(t, w, rounds, load.Load{Duration: 2 * time.Second, RowsPerRequest: 10})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestRun_CountsTheWholeBacklog(t *testing.T) {
 // With the relay, the log comes another way.
 func TestRun_RefusesAFigureOfTwoLinks(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
-	if _, err := on(t, w, 1, load.Load{Duration: 5 * time.Second, Rows: 1}); err == nil || !strings.Contains(err.Error(), "reached eu while the link was cut") {
+	if _, err := on(t, w, 1, load.Load{Duration: 5 * time.Second, RowsPerRequest: 1}); err == nil || !strings.Contains(err.Error(), "reached eu while the link was cut") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -28,8 +28,8 @@ func (f *catchUpResults) buildRecord() *report.Record {
 		failed += one.LoadStats.Failed()
 		slowest = min(slowest, one.LoadStats.Rate())
 	}
-	load.ClaimNoFailures(r, failed)
-	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
+	load.AssertNoFailures(r, failed)
+	load.AssertRateAchieved(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklogForRateCheck {
 		speed := trend.SummariseBy(f.Rounds, (*roundResult).overallRate)
 		r.ClaimTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))

@@ -92,7 +92,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	if err := load.Install(ctx, func(note string) { l.Logf("%s", note) }); err != nil {
+	if err := load.InstallWrk(ctx, func(note string) { l.Logf("%s", note) }); err != nil {
 		return err
 	}
 	t := newExperimentRun(l)
@@ -100,7 +100,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Write: load.Put, Rows: 1, Connections: 256, Seed: l.Int("seed")}
+	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Operation: load.Put, RowsPerRequest: 1, Connections: 256, Seed: l.Int("seed")}
 	if t.LogUsage, err = measureLogSizes(ctx, l, steady); err != nil {
 		return err
 	}

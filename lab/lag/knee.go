@@ -34,15 +34,15 @@ func (r rampTrials) lagGrew(step *load.Trial, link string) bool {
 	if !ok || !known || l.VisibilityLag.Count == 0 {
 		return true // without data, assume that the lag grew
 	}
-	return !step.Drained() ||
-		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.Delay.Seconds()) ||
-		l.VisibilityLag.P50 > maxLagGrowthFactor*max(base.VisibilityLag.P50, l.Delay)
+	return !step.DrainedInTime() ||
+		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.OneWayDelay.Seconds()) ||
+		l.VisibilityLag.P50 > maxLagGrowthFactor*max(base.VisibilityLag.P50, l.OneWayDelay)
 }
 
-func findLink(step *load.Trial, link string) (load.Link, bool) {
-	i := slices.IndexFunc(step.Links, func(l load.Link) bool { return l.Name == link })
+func findLink(step *load.Trial, link string) (load.LinkStats, bool) {
+	i := slices.IndexFunc(step.Links, func(l load.LinkStats) bool { return l.Name == link })
 	if i < 0 {
-		return load.Link{}, false
+		return load.LinkStats{}, false
 	}
 	return step.Links[i], true
 }

@@ -15,8 +15,8 @@ func step(offered, achieved float64, visible time.Duration, slope float64) *load
 	line := trend.Line{Samples: 30, Seconds: 20, Slope: slope, Low: slope - 0.001, High: slope + 0.001, Known: true}
 	return &load.Trial{
 		Load: load.Load{Rate: offered, Duration: time.Second}, AchievedRate: achieved, Writes: 1000, DrainTime: time.Second,
-		Links: []load.Link{{
-			Name: "us → eu", Delay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
+		Links: []load.LinkStats{{
+			Name: "us → eu", OneWayDelay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
 			VisibilityLag: meter.Distribution{Count: 100, P50: visible, P99: 2 * visible},
 		}},
 	}

@@ -42,7 +42,7 @@ func buildRecord(rounds []rampTrials, difference string) *report.Record {
 	}
 	r.Group("").Headline().ClaimTiming(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
 	r.ClaimTiming(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
-	load.ClaimAllAcknowledged(r, slices.Concat(rounds...)...)
+	load.AssertAllAcknowledged(r, slices.Concat(rounds...)...)
 	r.Group("").ClaimConverged(difference)
 	return r
 }
@@ -68,7 +68,7 @@ func sortKey(step *load.Trial) float64 {
 	return step.Load.Rate
 }
 
-func kneeRatesTable(rounds []rampTrials, links []load.Link) report.Table {
+func kneeRatesTable(rounds []rampTrials, links []load.LinkStats) report.Table {
 	t := report.Table{
 		Caption: "The knee of each link: the highest rate, in writes/s on all regions, before the first step at which its lag grew.",
 		Header:  []string{"link", "median", "each round"},
@@ -89,7 +89,7 @@ func kneeRatesTable(rounds []rampTrials, links []load.Link) report.Table {
 	return t
 }
 
-func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
+func stepsTable(levels [][]*load.Trial, links []load.LinkStats) report.Table {
 	t := report.Table{
 		Caption: "The steps: of all rounds the median (and the spread). Of each link: how late it shows a write, p50 in ms.",
 		Header:  []string{"offered", "achieved", "write p99 ms", "read p99 ms", "drained after s"},
@@ -108,12 +108,12 @@ func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
 	return t
 }
 
-func visibilityLagP50(l load.Link) time.Duration { return l.VisibilityLag.P50 }
-func visibilityLagP99(l load.Link) time.Duration { return l.VisibilityLag.P99 }
+func visibilityLagP50(l load.LinkStats) time.Duration { return l.VisibilityLag.P50 }
+func visibilityLagP99(l load.LinkStats) time.Duration { return l.VisibilityLag.P99 }
 
 // visibilityLagGetter returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
-func visibilityLagGetter(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
-	return linkMetricGetter(link, func(l load.Link) float64 {
+func visibilityLagGetter(link string, quantile func(load.LinkStats) time.Duration) func(*load.Trial) float64 {
+	return linkMetricGetter(link, func(l load.LinkStats) float64 {
 		if l.VisibilityLag.Count == 0 {
 			return math.NaN()
 		}
@@ -123,7 +123,7 @@ func visibilityLagGetter(link string, quantile func(load.Link) time.Duration) fu
 
 // linkMetricGetter returns a function that extracts one value from a trial, by calling figure on the named link's statistics.
 // That function returns NaN if the trial lacks the link.
-func linkMetricGetter(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
+func linkMetricGetter(link string, figure func(load.LinkStats) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := findLink(step, link); ok {
 			return figure(l)
@@ -133,7 +133,7 @@ func linkMetricGetter(link string, figure func(load.Link) float64) func(*load.Tr
 }
 
 // charts plots the median results at each offered rate against the achieved rate.
-func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
+func charts(levels [][]*load.Trial, links []load.LinkStats) []report.Chart {
 	chart := func(title, unit string, log bool) report.Chart {
 		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, Log: log}}
 	}
@@ -153,7 +153,7 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 	for _, l := range links {
 		add(&middle, l.Name, visibilityLagGetter(l.Name, visibilityLagP50))
 		add(&late, l.Name, visibilityLagGetter(l.Name, visibilityLagP99))
-		add(&rising, l.Name, linkMetricGetter(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
+		add(&rising, l.Name, linkMetricGetter(l.Name, func(l load.LinkStats) float64 { return 1000 * l.Lag.Line.Slope }))
 	}
 	latency := chart("Latency in the client's region: p99", "ms", true)
 	add(&latency, "write", (*load.Trial).WriteP99)

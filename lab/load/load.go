@@ -14,18 +14,18 @@ import (
 
 // Load describes a write load: its operation, rate and duration.
 type Load struct {
-	Rate        float64       `json:"rate"` // writes per second over all regions; 0 means unlimited
-	Duration    time.Duration `json:"duration_ns"`
-	Write       string        `json:"write"`       // Put or Incr
-	Rows        int           `json:"rows"`        // rows per request; more than 1 uses /batch
-	Connections int           `json:"connections"` // connections per region, each with one request in flight
-	Seed        int           `json:"seed"`
+	Rate           float64       `json:"rate"` // writes per second over all regions; 0 means unlimited
+	Duration       time.Duration `json:"duration_ns"`
+	Operation      string        `json:"write"`       // Put or Incr
+	RowsPerRequest int           `json:"rows"`        // rows per request; more than 1 uses /batch
+	Connections    int           `json:"connections"` // connections per region, each with one request in flight
+	Seed           int           `json:"seed"`
 
 	ValueBytes int `json:"value_bytes,omitempty"` // size of a profile value; 0 writes a number of up to nine digits
-	Keys       int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects DefaultKeyCount
+	KeyCount   int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects DefaultKeyCount
 }
 
-// The values of Load.Write.
+// The values of Load.Operation.
 const (
 	Put  = "put"  // replaces the value of a profile
 	Incr = "incr" // increments a counter
@@ -33,14 +33,14 @@ const (
 
 // The default size of the key space, and the Zipf exponent of key popularity.
 const (
-	Keys = 10_000_000
-	Zipf = 1.1
+	DefaultKeyCount = 10_000_000
+	ZipfExponent    = 1.1
 )
 
 // Flags returns the given flags, followed by the load flags that FromFlags reads.
 func Flags(more ...cli.Flag) []cli.Flag {
 	return append(more,
-		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: validateWrite},
+		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: validateOperation},
 		&cli.IntFlag{Name: "batch", Value: 1, Usage: "`ROWS` of a request; above 1 it goes to /batch", Validator: experiment.AtLeast(1)},
 		&cli.IntFlag{
 			Name: "connections", Value: 256, Validator: experiment.AtLeast(1),
@@ -49,7 +49,7 @@ func Flags(more ...cli.Flag) []cli.Flag {
 	)
 }
 
-func validateWrite(write string) error {
+func validateOperation(write string) error {
 	if write != Put && write != Incr {
 		return fmt.Errorf("want %s or %s", Put, Incr)
 	}
@@ -76,8 +76,8 @@ func ValidateRates(rates []float64) error {
 // necessary.
 func FromFlags(ctx context.Context, l *experiment.Lab) (Load, error) {
 	return Load{
-		Write: l.String("write"), Rows: l.Int("batch"), Connections: l.Int("connections"), Seed: l.Int("seed"),
-	}, Install(ctx, func(note string) { l.Logf("%s", note) })
+		Operation: l.String("write"), RowsPerRequest: l.Int("batch"), Connections: l.Int("connections"), Seed: l.Int("seed"),
+	}, InstallWrk(ctx, func(note string) { l.Logf("%s", note) })
 }
 
 // WithRate returns a copy of l with the given rate and duration.

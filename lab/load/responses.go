@@ -37,8 +37,8 @@ func (a ResponseStats) Rate() float64 {
 	return float64(a.Writes) / max(a.Elapsed, time.Nanosecond).Seconds()
 }
 
-// Total combines the statistics of several regions.
-func Total(all []ResponseStats) ResponseStats {
+// SumResponseStats combines the statistics of several regions.
+func SumResponseStats(all []ResponseStats) ResponseStats {
 	sum := ResponseStats{Errors: map[string]uint64{}}
 	for _, a := range all {
 		sum.Elapsed, sum.P99 = max(sum.Elapsed, a.Elapsed), max(sum.P99, a.P99)

@@ -23,46 +23,46 @@ type Trial struct {
 	// DrainTime is the time from the end of the load until replication finished, or -1 if the wait timed out.
 	DrainTime time.Duration `json:"drain_ns"`
 
-	Windows   []Window  `json:"windows"`
-	Links     []Link    `json:"links"`
-	Processes []Process `json:"processes"`
+	Windows   []WindowStats  `json:"windows"`
+	Links     []LinkStats    `json:"links"`
+	Processes []ProcessUsage `json:"processes"`
 
 	started time.Time
 }
 
-// Window holds the throughput and client latencies of one interval of a trial. Latencies are in milliseconds.
-type Window struct {
-	At       float64 `json:"at"` // midpoint of the window, in seconds from the start
-	Writes   float64 `json:"writes_per_second"`
-	WriteP50 float64 `json:"write_p50_ms"`
-	WriteP99 float64 `json:"write_p99_ms"`
-	ReadP50  float64 `json:"read_p50_ms"`
-	ReadP99  float64 `json:"read_p99_ms"`
+// WindowStats holds the throughput and client latencies of one interval of a trial. Latencies are in milliseconds.
+type WindowStats struct {
+	MidpointSeconds float64 `json:"at"` // midpoint of the window, in seconds from the start
+	WritesPerSecond float64 `json:"writes_per_second"`
+	WriteP50        float64 `json:"write_p50_ms"`
+	WriteP99        float64 `json:"write_p99_ms"`
+	ReadP50         float64 `json:"read_p50_ms"`
+	ReadP99         float64 `json:"read_p99_ms"`
 }
 
-// Link holds the replication lag from one region to another.
-type Link struct {
+// LinkStats holds the replication lag from one region to another.
+type LinkStats struct {
 	Name          string             `json:"name"`     // for example "us → eu"
-	Delay         time.Duration      `json:"delay_ns"` // configured one-way latency
+	OneWayDelay   time.Duration      `json:"delay_ns"` // configured one-way latency
 	VisibilityLag meter.Distribution `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
 	Lag           trend.Series       `json:"lag"`      // age in seconds of the oldest unapplied entry
 }
 
-// Process holds the CPU and memory use of one process.
-type Process struct {
-	Name string       `json:"name"`
-	CPU  float64      `json:"cpu"` // average cores used in the last two thirds of the trial
-	RSS  trend.Series `json:"rss"` // resident memory in bytes
+// ProcessUsage holds the CPU and memory use of one process.
+type ProcessUsage struct {
+	Name     string       `json:"name"`
+	CPUCores float64      `json:"cpu"` // average cores used in the last two thirds of the trial
+	RSS      trend.Series `json:"rss"` // resident memory in bytes
 }
 
 // IsRegion reports whether the process is a region.
-func (p Process) IsRegion() bool { return strings.HasPrefix(p.Name, "region-") }
+func (p ProcessUsage) IsRegion() bool { return strings.HasPrefix(p.Name, "region-") }
 
 // MaxDrainTime is how soon after a sustainable load replication must finish.
 const MaxDrainTime = 2 * time.Second
 
-// Drained reports whether replication finished within MaxDrainTime after the load.
-func (t *Trial) Drained() bool { return t.DrainTime >= 0 && t.DrainTime <= MaxDrainTime }
+// DrainedInTime reports whether replication finished within MaxDrainTime after the load.
+func (t *Trial) DrainedInTime() bool { return t.DrainTime >= 0 && t.DrainTime <= MaxDrainTime }
 
 // LinksWithRisingLag returns the names of the links whose lag rises, corrected for multiple comparisons
 // (docs/decisions/014).
@@ -80,17 +80,17 @@ func (t *Trial) Rate() float64 { return t.AchievedRate }
 
 // WriteP99 returns the median of the windows' p99 write latencies, in milliseconds.
 func (t *Trial) WriteP99() float64 {
-	return trend.SummariseBy(t.Windows, func(w Window) float64 { return w.WriteP99 }).Median
+	return trend.SummariseBy(t.Windows, func(w WindowStats) float64 { return w.WriteP99 }).Median
 }
 
 // ReadP99 returns the median of the windows' p99 read latencies, in milliseconds.
 func (t *Trial) ReadP99() float64 {
-	return trend.SummariseBy(t.Windows, func(w Window) float64 { return w.ReadP99 }).Median
+	return trend.SummariseBy(t.Windows, func(w WindowStats) float64 { return w.ReadP99 }).Median
 }
 
 // WorstVisibilityLag returns the highest median visibility lag of any link, in milliseconds.
 func (t *Trial) WorstVisibilityLag() float64 {
-	return trend.SummariseBy(t.Links, func(l Link) float64 { return ms(l.VisibilityLag.P50) }).Max
+	return trend.SummariseBy(t.Links, func(l LinkStats) float64 { return ms(l.VisibilityLag.P50) }).Max
 }
 
 // DrainSeconds returns DrainTime in seconds, or NaN if replication did not finish.
@@ -101,8 +101,8 @@ func (t *Trial) DrainSeconds() float64 {
 	return t.DrainTime.Seconds()
 }
 
-// DrainText formats DrainTime for a table or message.
-func (t *Trial) DrainText() string {
+// FormatDrainTime formats DrainTime for a table or message.
+func (t *Trial) FormatDrainTime() string {
 	if t.DrainTime < 0 {
 		return "never"
 	}
@@ -112,33 +112,33 @@ func (t *Trial) DrainText() string {
 // String returns a one-line summary of the trial.
 func (t *Trial) String() string {
 	return fmt.Sprintf("%s: %.0f writes/s achieved, write p99 %.1f ms, visible everywhere after %.0f ms, all regions have all after: %s",
-		t.Load.DescribeRate(), t.AchievedRate, t.WriteP99(), t.WorstVisibilityLag(), t.DrainText())
+		t.Load.DescribeRate(), t.AchievedRate, t.WriteP99(), t.WorstVisibilityLag(), t.FormatDrainTime())
 }
 
 func ms(d time.Duration) float64 { return 1000 * d.Seconds() }
 
-// ClaimAllAcknowledged adds the acknowledged writes of trials to the total in the result record r, and asserts that no
+// AssertAllAcknowledged adds the acknowledged writes of trials to the total in the result record r, and asserts that no
 // write failed.
-func ClaimAllAcknowledged(r *report.Record, trials ...*Trial) {
+func AssertAllAcknowledged(r *report.Record, trials ...*Trial) {
 	failed := uint64(0)
 	for _, t := range trials {
 		r.Writes += t.Writes
 		failed += t.Failed
 	}
-	ClaimNoFailures(r, failed)
+	AssertNoFailures(r, failed)
 }
 
-// ClaimNoFailures asserts in the result record r that every write was acknowledged. The caller must set
+// AssertNoFailures asserts in the result record r that every write was acknowledged. The caller must set
 // r.AcknowledgedWrites first.
-func ClaimNoFailures(r *report.Record, failed uint64) {
+func AssertNoFailures(r *report.Record, failed uint64) {
 	r.Claim(failed == 0 && r.Writes > 0, "every write is acknowledged", "%d of %d were not", failed, r.Writes+failed)
 }
 
 // minAchievedFraction is the fraction of the offered rate that must be acknowledged.
 const minAchievedFraction = 0.98
 
-// ClaimRate asserts in the result record r that the offered write rate was achieved. The argument when is appended to
+// AssertRateAchieved asserts in the result record r that the offered write rate was achieved. The argument when is appended to
 // the assertion's text. The argument found is the printf format for the achieved rate.
-func ClaimRate(r *report.Record, offered, achieved float64, when, found string) {
+func AssertRateAchieved(r *report.Record, offered, achieved float64, when, found string) {
 	r.ClaimTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
 }

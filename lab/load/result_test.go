@@ -11,7 +11,7 @@ import (
 // A request of a batch is as many writes as it has rows.
 func TestLoad_RateIsOfWrites(t *testing.T) {
 	for rows, want := range map[int]string{1: "100", 50: "2"} {
-		arguments := Load{Rate: 300, Rows: rows}.arguments(0, make([]topology.Region, 3), "")
+		arguments := Load{Rate: 300, RowsPerRequest: rows}.wrkArguments(0, make([]topology.Region, 3), "")
 		if got := arguments[len(arguments)-1]; got != want {
 			t.Errorf("%d rows: %v requests/s to each of 3 regions, want %v", rows, got, want)
 		}
@@ -21,7 +21,7 @@ func TestLoad_RateIsOfWrites(t *testing.T) {
 // Regions close connections that are not used.
 func TestLoad_SlowOnesUseFewConnections(t *testing.T) {
 	for rate, want := range map[float64]string{0: "256", 1: "1", 60: "100", 3000: "256"} {
-		arguments := Load{Rate: rate, Rows: 1, Connections: 256}.arguments(0, make([]topology.Region, 3), "")
+		arguments := Load{Rate: rate, RowsPerRequest: 1, Connections: 256}.wrkArguments(0, make([]topology.Region, 3), "")
 		if got := arguments[3]; got != want {
 			t.Errorf("%v writes/s to 3 regions: %s connections to each, want %s", rate, got, want)
 		}
@@ -29,19 +29,19 @@ func TestLoad_SlowOnesUseFewConnections(t *testing.T) {
 }
 
 func TestTrial_Rising(t *testing.T) {
-	line := func(from string, low float64, known bool) Link {
-		return Link{Name: from, Lag: trend.Series{Line: trend.Line{Known: known, Slope: 1, Low: low, High: 2 - low, DegreesOfFreedom: 100}}}
+	line := func(from string, low float64, known bool) LinkStats {
+		return LinkStats{Name: from, Lag: trend.Series{Line: trend.Line{Known: known, Slope: 1, Low: low, High: 2 - low, DegreesOfFreedom: 100}}}
 	}
 	flat, steep, barely, unknown := line("us", -0.1, true), line("eu", 0.9, true), line("eu", 0.1, true), line("eu", 0, false)
 	for name, c := range map[string]struct {
-		links []Link
+		links []LinkStats
 		want  int
 	}{
-		"flat":                             {[]Link{flat, flat}, 0},
-		"one rises":                        {[]Link{flat, steep}, 1},
-		"one would rise alone":             {[]Link{barely}, 1},
-		"but may by chance, one among two": {[]Link{flat, barely}, 0},
-		"unknown":                          {[]Link{flat, unknown}, 1},
+		"flat":                             {[]LinkStats{flat, flat}, 0},
+		"one rises":                        {[]LinkStats{flat, steep}, 1},
+		"one would rise alone":             {[]LinkStats{barely}, 1},
+		"but may by chance, one among two": {[]LinkStats{flat, barely}, 0},
+		"unknown":                          {[]LinkStats{flat, unknown}, 1},
 	} {
 		if got := (&Trial{Links: c.links}).LinksWithRisingLag(); len(got) != c.want {
 			t.Errorf("%s: %q", name, got)
@@ -51,11 +51,11 @@ func TestTrial_Rising(t *testing.T) {
 
 func TestTrial_Drained(t *testing.T) {
 	for drain, want := range map[time.Duration]bool{time.Second: true, 3 * time.Second: false, -1: false} {
-		if got := (&Trial{DrainTime: drain}).Drained(); got != want {
+		if got := (&Trial{DrainTime: drain}).DrainedInTime(); got != want {
 			t.Errorf("after %v: %v", drain, got)
 		}
 	}
-	if got := (&Trial{DrainTime: -1}).DrainText(); got != "never" {
+	if got := (&Trial{DrainTime: -1}).FormatDrainTime(); got != "never" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -24,7 +24,7 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	defer stop()
 	var watching errgroup.Group
 	watching.Go(func() error { return m.Run(beside) })
-	watching.Go(func() error { return t.probe(beside, w.Topology, m) })
+	watching.Go(func() error { return t.probeLatency(beside, w.Topology, m) })
 	end := progress.StartTimed(w.Out(), l.DescribeRate(), l.Duration)
 	responses, err := l.Send(ctx, w.Topology.Regions...)
 	t.Elapsed = time.Since(t.started)
@@ -47,12 +47,12 @@ func (l Load) sampleInterval() time.Duration {
 	return min(max(l.Duration/60, 250*time.Millisecond), time.Second)
 }
 
-// probe measures client latency with a light open-loop load, one window at a time, until ctx is done. It discards the
+// probeLatency measures client latency with a light open-loop load, one window at a time, until ctx is done. It discards the
 // final, incomplete window.
-func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Meter) error {
+func (t *Trial) probeLatency(ctx context.Context, world *topology.Topology, m *meter.Meter) error {
 	cfg := gen.Config{
 		Workload: workload.Config{
-			Seed: uint64(t.Load.Seed), KeysPerClass: 10_000, ZipfExponent: Zipf, Mix: workload.ClassMix{workload.Counter: 1, workload.Profile: 1},
+			Seed: uint64(t.Load.Seed), KeysPerClass: 10_000, ZipfExponent: ZipfExponent, Mix: workload.ClassMix{workload.Counter: 1, workload.Profile: 1},
 			ReadPercent: 50, KeyPrefix: "probe-", // the probe shares no keys with the main load
 		},
 		OpsPerSecond: 100, Duration: min(10*time.Second, t.Load.Duration/3), Targets: gen.RegionEndpoints(world),
@@ -69,10 +69,10 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 		r, seen := found.Report, m.Report(found.StartedAt, time.Now())
 		t.Writes += r.Writes.SuccessCount
 		t.Failed += r.Total.Count - r.Total.SuccessCount
-		t.Windows = append(t.Windows, Window{
-			At:       found.StartedAt.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
-			Writes:   float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),
-			WriteP50: ms(r.Writes.P50), WriteP99: ms(r.Writes.P99), ReadP50: ms(r.Reads.P50), ReadP99: ms(r.Reads.P99),
+		t.Windows = append(t.Windows, WindowStats{
+			MidpointSeconds: found.StartedAt.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
+			WritesPerSecond: float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),
+			WriteP50:        ms(r.Writes.P50), WriteP99: ms(r.Writes.P99), ReadP50: ms(r.Reads.P50), ReadP99: ms(r.Reads.P99),
 		})
 	}
 }
@@ -87,10 +87,10 @@ func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
 	end := t.started.Add(t.Elapsed)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
 	for i, l := range all.Links { // both reports list the links in the same order
-		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
+		t.Links = append(t.Links, LinkStats{Name: l.Origin + " → " + l.Region, OneWayDelay: l.Delay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {
 		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Elapsed, time.Nanosecond).Seconds()
-		t.Processes = append(t.Processes, Process{Name: p.Name, CPU: cpu, RSS: trend.NewSeries(p.RSS)})
+		t.Processes = append(t.Processes, ProcessUsage{Name: p.Name, CPUCores: cpu, RSS: trend.NewSeries(p.RSS)})
 	}
 }

@@ -21,10 +21,10 @@ import (
 )
 
 //go:embed upsert.lua
-var script string
+var wrkScript string
 
-// Install installs wrk if it is missing, and reports progress through say.
-func Install(ctx context.Context, say func(string)) error {
+// InstallWrk installs wrk if it is missing, and reports progress through say.
+func InstallWrk(ctx context.Context, say func(string)) error {
 	if _, err := exec.LookPath("wrk"); err == nil {
 		return nil
 	}
@@ -44,7 +44,7 @@ func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, e
 	for i, region := range to {
 		sending.Go(func() error {
 			var err error
-			if responses[i], err = l.wrk(one, l.arguments(i, to, file)); err != nil {
+			if responses[i], err = l.runWrk(one, l.wrkArguments(i, to, file)); err != nil {
 				return fmt.Errorf("wrk on %s: %w", region.Name, err)
 			}
 			return nil
@@ -53,7 +53,7 @@ func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, e
 	if err := sending.Wait(); err != nil {
 		return ResponseStats{}, errors.Join(ctx.Err(), err)
 	}
-	return Total(responses), nil
+	return SumResponseStats(responses), nil
 }
 
 func writeScript() (string, error) {
@@ -61,13 +61,13 @@ func writeScript() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("make wrk's script: %w", err)
 	}
-	_, err = f.WriteString(script)
+	_, err = f.WriteString(wrkScript)
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// arguments returns the arguments of wrk and of its script for region to[i]. Each region gets a different seed.
-func (l Load) arguments(i int, to []topology.Region, script string) []string {
-	requests := l.Rate / float64(len(to)*l.Rows) // requests per second to this region
+// wrkArguments returns the arguments of wrk and of its script for region to[i]. Each region gets a different seed.
+func (l Load) wrkArguments(i int, to []topology.Region, script string) []string {
+	requests := l.Rate / float64(len(to)*l.RowsPerRequest) // requests per second to this region
 	connections := l.Connections
 	if requests > 0 { // use every connection within 5 s: a region closes one that sends nothing for 10 s
 		connections = min(connections, max(1, int(5*requests)))
@@ -76,12 +76,12 @@ func (l Load) arguments(i int, to []topology.Region, script string) []string {
 		"--threads", "1", "--connections", strconv.Itoa(connections),
 		"--duration", strconv.Itoa(int(l.Duration.Seconds())) + "s", "--timeout", "10s",
 		"--script", script, "http://" + to[i].HTTP, "--",
-		l.Write, strconv.Itoa(l.Rows), strconv.Itoa(l.ValueBytes), strconv.Itoa(cmp.Or(l.Keys, Keys)), fmt.Sprint(Zipf),
+		l.Operation, strconv.Itoa(l.RowsPerRequest), strconv.Itoa(l.ValueBytes), strconv.Itoa(cmp.Or(l.KeyCount, DefaultKeyCount)), fmt.Sprint(ZipfExponent),
 		strconv.Itoa(l.Seed*len(to) + i), strconv.FormatFloat(requests, 'f', -1, 64),
 	}
 }
 
-func (l Load) wrk(ctx context.Context, arguments []string) (ResponseStats, error) {
+func (l Load) runWrk(ctx context.Context, arguments []string) (ResponseStats, error) {
 	cmd := exec.CommandContext(ctx, "wrk", arguments...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a separate process group, so that Ctrl-C stops wrk only through ctx
 	cmd.WaitDelay = 5 * time.Second

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 // send sends one write at a time, unless the load says how many.
 func send(t *testing.T, l load.Load, addresses ...string) load.ResponseStats {
 	t.Helper()
-	if err := load.Install(t.Context(), func(note string) { t.Log(note) }); err != nil {
+	if err := load.InstallWrk(t.Context(), func(note string) { t.Log(note) }); err != nil {
 		t.Fatal(err)
 	}
 	responses, err := complete(l).Send(t.Context(), at(addresses...)...)
@@ -39,7 +39,7 @@ func send(t *testing.T, l load.Load, addresses ...string) load.ResponseStats {
 }
 
 func complete(l load.Load) load.Load {
-	l.Write, l.Rows, l.Connections = cmp.Or(l.Write, load.Put), max(1, l.Rows), max(1, l.Connections)
+	l.Operation, l.RowsPerRequest, l.Connections = cmp.Or(l.Operation, load.Put), max(1, l.RowsPerRequest), max(1, l.Connections)
 	l.Duration = cmp.Or(l.Duration, time.Second)
 	return l
 }
@@ -57,18 +57,18 @@ func at(addresses ...string) (regions []topology.Region) {
 func TestLoad_WritesAreInTheLog(t *testing.T) {
 	const connections, rows = 4, 20
 	for name, l := range map[string]load.Load{
-		"put":        {Write: load.Put},
-		"large put":  {Write: load.Put, ValueBytes: 500},
-		"incr":       {Write: load.Incr},
-		"batch put":  {Write: load.Put, Rows: rows},
-		"batch incr": {Write: load.Incr, Rows: rows},
+		"put":        {Operation: load.Put},
+		"large put":  {Operation: load.Put, ValueBytes: 500},
+		"incr":       {Operation: load.Incr},
+		"batch put":  {Operation: load.Put, RowsPerRequest: rows},
+		"batch incr": {Operation: load.Incr, RowsPerRequest: rows},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
 			l.Connections = connections
 			r := send(t, l, strings.TrimPrefix(w.URL("us", ""), "http://"))
 			committed := w.Status(t, "us").Head.Ordinal
-			if r.Writes == 0 || committed < r.Writes || committed > r.Writes+connections*uint64(max(1, l.Rows)) {
+			if r.Writes == 0 || committed < r.Writes || committed > r.Writes+connections*uint64(max(1, l.RowsPerRequest)) {
 				t.Errorf("%d writes were acknowledged and %d committed", r.Writes, committed)
 			}
 			if r.Failed() != 0 || r.P99 == 0 {
@@ -98,7 +98,7 @@ func TestLoad_FailuresAreNoWrites(t *testing.T) {
 	if total.Writes != 0 || total.Errors["status"] != total.Requests || total.Requests == 0 {
 		t.Errorf("got %+v, want only errors", total)
 	}
-	r := send(t, load.Load{Rows: 2}, mixed)
+	r := send(t, load.Load{RowsPerRequest: 2}, mixed)
 	if r.Writes == 0 || r.Errors["503"] < r.Writes || r.Failed() != r.Errors["503"] {
 		t.Errorf("got %+v, want half of the lines failed", r)
 	}
@@ -127,8 +127,8 @@ func TestLoad_KeysFollowZipf(t *testing.T) {
 	mu.Lock()
 	defer mu.Unlock()
 	first, second := float64(keys["/profile/1"]), float64(keys["/profile/2"])
-	if ratio := first / second / math.Pow(2, load.Zipf); second < 150 || ratio < 0.8 || ratio > 1.25 {
-		t.Errorf("key 1 came %v times and key 2 %v times, want 2^%v times as often", first, second, load.Zipf)
+	if ratio := first / second / math.Pow(2, load.ZipfExponent); second < 150 || ratio < 0.8 || ratio > 1.25 {
+		t.Errorf("key 1 came %v times and key 2 %v times, want 2^%v times as often", first, second, load.ZipfExponent)
 	}
 }
 

@@ -98,7 +98,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	say := func(note string) { l.Logf("%s", note) }
 	bin, err := install(ctx, say)
-	if err := errors.Join(err, load.Install(ctx, say)); err != nil {
+	if err := errors.Join(err, load.InstallWrk(ctx, say)); err != nil {
 		return err
 	}
 	t := &benchmark{Lab: l, results: comparison{Duration: l.Duration("duration"), Batch: l.Int("rows"), RoundCount: l.Int("rounds")}}

@@ -53,7 +53,7 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 
 func replicatesAndCounts(t *testing.T, m *mesh) {
 	t.Helper()
-	for _, l := range []load.Load{{Rows: 1}, {Rows: 100}, {Rows: 1, Rate: 150}} {
+	for _, l := range []load.Load{{RowsPerRequest: 1}, {RowsPerRequest: 100}, {RowsPerRequest: 1, Rate: 150}} {
 		l.Connections, l.Duration = 2, 2*time.Second
 		a, err := m.send(t.Context(), l)
 		if err != nil {

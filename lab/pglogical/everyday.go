@@ -89,7 +89,7 @@ func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r ins
 // write sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
 // -1 if the write failed.
 func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts time.Duration) ([]time.Duration, error) {
-	regions, keys := t.BaseTopology().RegionNames(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.Zipf, 1, load.Keys-1)
+	regions, keys := t.BaseTopology().RegionNames(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.ZipfExponent, 1, load.DefaultKeyCount-1)
 	took := make([]time.Duration, int(rate*lasts.Seconds()))
 	var sending sync.WaitGroup
 	begun := time.Now()

@@ -28,7 +28,7 @@ type measurement struct {
 }
 
 // keptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
-func (m *measurement) keptUp() bool { return len(m.LinksWithRisingLag()) == 0 && m.Drained() }
+func (m *measurement) keptUp() bool { return len(m.LinksWithRisingLag()) == 0 && m.DrainedInTime() }
 
 // describeClients formats the number of clients and their rate limit, if any.
 func (m *measurement) describeClients() string {
@@ -58,15 +58,15 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 	}
 	m := &measurement{System: name, P99: responses.P99, Trial: load.Trial{
 		Load: l, Elapsed: responses.Elapsed, AchievedRate: responses.Rate(), Writes: responses.Writes, Failed: responses.Failed(),
-		Links: []load.Link{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
+		Links: []load.LinkStats{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
 	err = awaitReplication(ctx, r, regions)
 	m.DrainTime = time.Since(ended)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		m.DrainTime, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
-	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.Rows,
-		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
+	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.RowsPerRequest,
+		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.FormatDrainTime())
 	return m, err
 }
 

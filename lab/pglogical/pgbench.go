@@ -30,7 +30,7 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, e
 		return sum, fmt.Errorf("make pgbench's directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(script(l.Rows)), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(script(l.RowsPerRequest)), 0o644); err != nil {
 		return sum, fmt.Errorf("write pgbench's script: %w", err)
 	}
 	names := m.stack.Topology().RegionNames()
@@ -47,7 +47,7 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, e
 	if err := sending.Wait(); err != nil {
 		return sum, errors.Join(ctx.Err(), err)
 	}
-	return load.Total(responses), nil
+	return load.SumResponseStats(responses), nil
 }
 
 func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {
@@ -63,7 +63,7 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 		"--log", "--log-prefix", log, "--sampling-rate", "0.1",
 	}
 	if l.Rate > 0 {
-		args = append(args, "--rate", strconv.FormatFloat(l.Rate/float64(l.Rows*len(m.nodes)), 'f', -1, 64))
+		args = append(args, "--rate", strconv.FormatFloat(l.Rate/float64(l.RowsPerRequest*len(m.nodes)), 'f', -1, 64))
 	}
 	cmd := exec.CommandContext(ctx, m.bin.Path("pgbench"), append(args, dsn)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach pgbench only through ctx
@@ -73,7 +73,7 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 	}
 	done, errDone := parseCount(printed, "number of transactions actually processed")
 	failed, errFailed := parseCount(printed, "number of failed transactions")
-	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.Rows), Errors: map[string]uint64{"transactions": failed}}
+	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.RowsPerRequest), Errors: map[string]uint64{"transactions": failed}}
 	a.P99, err = p99(log, l.Rate > 0)
 	return a, errors.Join(errDone, errFailed, err)
 }
@@ -133,7 +133,7 @@ func script(rows int) string {
 	var text strings.Builder
 	var values []string
 	for i := range rows {
-		fmt.Fprintf(&text, "\\set k%d random_zipfian(1, %d, %g)\n\\set v%d random(0, 999999999)\n", i, load.Keys, load.Zipf, i)
+		fmt.Fprintf(&text, "\\set k%d random_zipfian(1, %d, %g)\n\\set v%d random(0, 999999999)\n", i, load.DefaultKeyCount, load.ZipfExponent, i)
 		values = append(values, fmt.Sprintf("(:k%d, :v%d)", i, i))
 	}
 	if rows == 1 {

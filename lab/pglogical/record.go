@@ -45,11 +45,11 @@ machine, and is measured at each rate for %v.`
 func (c *comparison) record() *report.Record {
 	r := &report.Record{
 		Title:       "Pangea against " + baselineName,
-		Description: fmt.Sprintf(about, load.Zipf, load.Keys, maxAttempts, c.Duration, load.MaxDrainTime),
+		Description: fmt.Sprintf(about, load.ZipfExponent, load.DefaultKeyCount, maxAttempts, c.Duration, load.MaxDrainTime),
 		Figures:     c,
 	}
 	if len(c.Rounds) == 0 {
-		r.Description = fmt.Sprintf(aboutEveryday, load.Zipf, load.Keys, c.Duration/3)
+		r.Description = fmt.Sprintf(aboutEveryday, load.ZipfExponent, load.DefaultKeyCount, c.Duration/3)
 	}
 	for _, m := range slices.Concat(c.Search, c.Rounds) {
 		if m.System == pangeaName {
@@ -93,7 +93,7 @@ func (c *comparison) table(rows int) report.Table {
 		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
 			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
-				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.DrainText(), m.DifferingKeys, m.Failed)
+				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.FormatDrainTime(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
 		if s := trend.Summarise(c.sustainedRates(name, rows)); s.Count > 0 {
@@ -108,14 +108,14 @@ func (c *comparison) table(rows int) report.Table {
 func searchTable(tried []*measurement) report.Table {
 	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
 	for _, m := range tried {
-		t.Add(m.System, m.Load.Rows, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.DrainText())
+		t.Add(m.System, m.Load.RowsPerRequest, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.FormatDrainTime())
 	}
 	return t
 }
 
 // measurementsOf returns the measurements of the named system with the given batch size, from all rounds.
 func (c *comparison) measurementsOf(name string, rows int) []*measurement {
-	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.Rows != rows })
+	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.RowsPerRequest != rows })
 }
 
 // sustainedRates returns, for each round, the write rate at which the named system's replication kept up. A round in

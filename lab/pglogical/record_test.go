@@ -13,8 +13,8 @@ import (
 // flat and growing are measurements of a system that keeps up, and of one that does not.
 func flat(system string, clients int, rate float64) *measurement {
 	return &measurement{System: system, Trial: load.Trial{
-		Load: load.Load{Rows: 1, Connections: clients}, AchievedRate: rate, DrainTime: time.Second,
-		Links: []load.Link{{Lag: trend.Series{Line: trend.Line{Known: true, Low: -1, High: 1, DegreesOfFreedom: 100}}}},
+		Load: load.Load{RowsPerRequest: 1, Connections: clients}, AchievedRate: rate, DrainTime: time.Second,
+		Links: []load.LinkStats{{Lag: trend.Series{Line: trend.Line{Known: true, Low: -1, High: 1, DegreesOfFreedom: 100}}}},
 	}}
 }
 

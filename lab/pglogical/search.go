@@ -20,7 +20,7 @@ const (
 // findBestLoad returns the load with the client count and rate at which the system s performs best. If the flag
 // -clients is set, it uses that count without trying others.
 func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.Load, error) {
-	l := load.Load{Write: load.Put, Rows: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.results.Duration}
+	l := load.Load{Operation: load.Put, RowsPerRequest: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.results.Duration}
 	if l.Connections > 0 {
 		return l, nil
 	}
@@ -43,7 +43,7 @@ func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.
 // rate.
 func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Load) (tried []*measurement, err error) {
 	clients := s.clients
-	if l.Rows > 1 {
+	if l.RowsPerRequest > 1 {
 		clients = s.batchClients
 	}
 	for _, l.Connections = range clients {

@@ -32,7 +32,7 @@ func (t *trial) record() *report.Record {
 	for _, writes := range loads {
 		r.Writes, failed = r.Writes+writes.SuccessCount, failed+writes.Count-writes.SuccessCount
 	}
-	load.ClaimNoFailures(r, failed)
+	load.AssertNoFailures(r, failed)
 	r.Group("").ClaimConverged(t.FinalDifference)
 	return r
 }

@@ -44,7 +44,7 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 	present := curve{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", Log: true}}
 	for _, n := range rows {
 		s := at(float64(n))
-		s.rows, s.load.Keys = n, n
+		s.rows, s.load.KeyCount = n, n
 		present.settings = append(present.settings, s)
 	}
 	size := curve{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", Log: true}}

@@ -27,7 +27,7 @@ func buildRecord(c curve, points []*point, steady float64) *report.Record {
 			differ = append(differ, fmt.Sprintf("%s %.0f: %s", c.axis.Label, p.X, p.Difference))
 		}
 	}
-	load.ClaimAllAcknowledged(r, trials...)
+	load.AssertAllAcknowledged(r, trials...)
 	r.Claim(len(differ) == 0, "all regions hold the same at the end of each point", "%s",
 		cmp.Or(strings.Join(differ, "; "), fmt.Sprintf("%[1]d of %[1]d do", len(points))))
 	return r
@@ -41,7 +41,7 @@ func resultsTable(c curve, points []*point) report.Table {
 	for _, p := range points {
 		drained, latency := 0, p.latencyTrials()
 		for _, trial := range latency {
-			if trial.Drained() {
+			if trial.DrainedInTime() {
 				drained++
 			}
 		}

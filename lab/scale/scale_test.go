@@ -66,9 +66,9 @@ func TestPut(t *testing.T) {
 // Along a curve one thing changes.
 func TestCurves(t *testing.T) {
 	all := curves(&topology.Topology{Regions: make([]topology.Region, 1)}, load.Load{Seed: 7}, []float64{5, 50}, []int{10, 1000}, []int{20, 2000})
-	for i, want := range []load.Load{{Seed: 7, Rate: 50}, {Seed: 7}, {Seed: 7, Keys: 1000}, {Seed: 7, ValueBytes: 2000}} {
+	for i, want := range []load.Load{{Seed: 7, Rate: 50}, {Seed: 7}, {Seed: 7, KeyCount: 1000}, {Seed: 7, ValueBytes: 2000}} {
 		last := all[i].settings[len(all[i].settings)-1]
-		if last.load != want || last.rows != want.Keys {
+		if last.load != want || last.rows != want.KeyCount {
 			t.Errorf("%s: got %+v, want %+v", all[i].name, last, want)
 		}
 	}

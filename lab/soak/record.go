@@ -28,9 +28,9 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
 		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t)}, Charts: charts(t), Figures: t,
 	}
-	load.ClaimAllAcknowledged(r, t)
+	load.AssertAllAcknowledged(r, t)
 	if t.Load.Rate > 0 {
-		load.ClaimRate(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")
+		load.AssertRateAchieved(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")
 	}
 	claimLag(r, t)
 	claimMemory(r, t, memory)
@@ -48,11 +48,11 @@ func claimLag(r *report.Record, t *load.Trial) {
 	}
 	lasts.ClaimTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", joinNames(rising, len(t.Links)), t.Load.Duration)
 	lasts.ClaimTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
-	r.ClaimTiming(t.Drained(), "all regions have all 2 s after the load", "%s", t.DrainText())
+	r.ClaimTiming(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
 }
 
 // formatWorstLag formats the highest p50 and p99 visibility lag of the links.
-func formatWorstLag(links []load.Link) string {
+func formatWorstLag(links []load.LinkStats) string {
 	var p50, p99 time.Duration
 	for _, l := range links {
 		p50, p99 = max(p50, l.VisibilityLag.P50), max(p99, l.VisibilityLag.P99)

@@ -17,11 +17,11 @@ func flawless() *load.Trial {
 	return &load.Trial{
 		Load:         load.Load{Rate: 8000, Duration: 30 * time.Minute},
 		AchievedRate: 8000, Writes: 8000 * 1800, DrainTime: time.Second,
-		Links: []load.Link{{
+		Links: []load.LinkStats{{
 			Name: "us → eu", Lag: trend.Series{Line: flat},
 			VisibilityLag: meter.Distribution{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
 		}},
-		Processes: []load.Process{
+		Processes: []load.ProcessUsage{
 			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6, Max: 250e6}, Line: flat}},
 			{Name: "postgres-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 900e6, Max: 900e6}}},
 		},
@@ -51,6 +51,6 @@ func TestClaims(t *testing.T) {
 // What was not measured holds no claim.
 func TestClaims_OfNothingAreBroken(t *testing.T) {
 	reporttest.WantAllBroken(t, buildRecord(&load.Trial{
-		Load: flawless().Load, DrainTime: -1, Processes: []load.Process{{Name: "region-us"}},
+		Load: flawless().Load, DrainTime: -1, Processes: []load.ProcessUsage{{Name: "region-us"}},
 	}, 300e6, "they were not compared"))
 }

@@ -15,7 +15,7 @@ func linksTable(t *load.Trial) report.Table {
 	}
 	for _, l := range t.Links {
 		behind := l.Lag.Summary
-		table.Add(l.Name, report.Milliseconds(l.Delay), report.Milliseconds(l.VisibilityLag.P50), report.Milliseconds(l.VisibilityLag.P99),
+		table.Add(l.Name, report.Milliseconds(l.OneWayDelay), report.Milliseconds(l.VisibilityLag.P50), report.Milliseconds(l.VisibilityLag.P99),
 			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.FormatSlope("%+.2f", 60*1000),
 			report.YesNo(l.Lag.Line.FlatAmong(len(t.Links))))
 	}
@@ -29,7 +29,7 @@ func processesTable(t *load.Trial) report.Table {
 	}
 	for _, p := range t.Processes {
 		rss := p.RSS
-		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPU), megabytes(rss.Summary.Median), megabytes(rss.Summary.Max),
+		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), megabytes(rss.Summary.Median), megabytes(rss.Summary.Max),
 			fmt.Sprintf("%+.1f", rss.Line.Slope*rss.Line.Seconds/1e6))
 	}
 	return table
@@ -40,14 +40,14 @@ func latencyTable(t *load.Trial) report.Table {
 		Caption: fmt.Sprintf("Latency beside the load, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
 		Header:  []string{"", "median", "best", "worst"},
 	}
-	add := func(name string, of func(load.Window) float64) {
+	add := func(name string, of func(load.WindowStats) float64) {
 		s := trend.SummariseBy(t.Windows, of)
 		table.Add(name, fmt.Sprintf("%.1f", s.Median), fmt.Sprintf("%.1f", s.Min), fmt.Sprintf("%.1f", s.Max))
 	}
-	add("write p50", func(w load.Window) float64 { return w.WriteP50 })
-	add("write p99", func(w load.Window) float64 { return w.WriteP99 })
-	add("read p50", func(w load.Window) float64 { return w.ReadP50 })
-	add("read p99", func(w load.Window) float64 { return w.ReadP99 })
+	add("write p50", func(w load.WindowStats) float64 { return w.WriteP50 })
+	add("write p99", func(w load.WindowStats) float64 { return w.WriteP99 })
+	add("read p50", func(w load.WindowStats) float64 { return w.ReadP50 })
+	add("read p99", func(w load.WindowStats) float64 { return w.ReadP99 })
 	return table
 }
 
@@ -61,13 +61,13 @@ func charts(t *load.Trial) []report.Chart {
 	for _, p := range t.Processes {
 		memory.Curves = append(memory.Curves, report.CurveOf(p.Name, p.RSS.Curve, func(p trend.Point) (x, y float64) { return p.At, p.Value / 1e6 }))
 	}
-	writes := report.CurveOf("all regions", t.Windows, func(w load.Window) (x, y float64) { return w.At, w.Writes })
+	writes := report.CurveOf("all regions", t.Windows, func(w load.WindowStats) (x, y float64) { return w.MidpointSeconds, w.WritesPerSecond })
 	return []report.Chart{
 		lag,
 		{Title: "Writes", X: seconds, Y: report.Axis{Label: "writes/s"}, Curves: []report.Curve{writes}},
 		{Title: "Latency in the client's region", X: seconds, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
-			report.CurveOf("write p99", t.Windows, func(w load.Window) (x, y float64) { return w.At, w.WriteP99 }),
-			report.CurveOf("read p99", t.Windows, func(w load.Window) (x, y float64) { return w.At, w.ReadP99 }),
+			report.CurveOf("write p99", t.Windows, func(w load.WindowStats) (x, y float64) { return w.MidpointSeconds, w.WriteP99 }),
+			report.CurveOf("read p99", t.Windows, func(w load.WindowStats) (x, y float64) { return w.MidpointSeconds, w.ReadP99 }),
 		}},
 		memory,
 	}
