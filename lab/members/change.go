@@ -15,11 +15,11 @@ import (
 
 // changeMembership adds the regions in r.joiningRegions one by one. It then destroys the first of them and
 // decommissions the second.
-func (r *Round) changeMembership(ctx context.Context, n *newRegionClients) error {
+func (r *Round) changeMembership(ctx context.Context, n *addedRegionClients) error {
 	if err := r.runSteadyStage(ctx, n.World); err != nil {
 		return err
 	}
-	for _, name := range r.joining {
+	for _, name := range r.joiningRegions {
 		err := r.runChangeStage(ctx, n.World, name+" is added", func(root string) error { return stack.AddRegion(root, name) })
 		if err != nil {
 			return err
@@ -29,22 +29,22 @@ func (r *Round) changeMembership(ctx context.Context, n *newRegionClients) error
 			return err
 		}
 	}
-	if err := r.destroyAndRemove(ctx, n, r.joining[0]); err != nil {
+	if err := r.destroyAndRemove(ctx, n, r.joiningRegions[0]); err != nil {
 		return err
 	}
-	leaves := r.joining[1]
+	leaves := r.joiningRegions[1]
 	err := r.runChangeStage(ctx, n.World, leaves+" is removed", func(root string) error { return stack.RemoveRegion(root, leaves) })
 	if err != nil {
 		return err
 	}
-	if err := n.stops[leaves](); err != nil {
+	if err := n.stopByRegion[leaves](); err != nil {
 		return err
 	}
 	return r.runSteadyStage(ctx, n.World)
 }
 
 // destroyAndRemove destroys the named region with its disks, and then force-removes it from the world.
-func (r *Round) destroyAndRemove(ctx context.Context, n *newRegionClients, name string) error {
+func (r *Round) destroyAndRemove(ctx context.Context, n *addedRegionClients, name string) error {
 	fault, err := n.Chaos().Destroy([]string{name})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (r *Round) destroyAndRemove(ctx context.Context, n *newRegionClients, name 
 	if err != nil {
 		return err
 	}
-	if err := n.stops[name](); err != nil {
+	if err := n.stopByRegion[name](); err != nil {
 		return err
 	}
 	if err := r.runSteadyStage(ctx, n.World); err != nil {
@@ -73,30 +73,30 @@ func (r *Round) runChangeStage(ctx context.Context, w *experiment.World, what st
 
 // runSteadyStage runs a stage without a membership change.
 func (r *Round) runSteadyStage(ctx context.Context, w *experiment.World) error {
-	what := fmt.Sprintf("%d regions", countServing(w))
-	if len(w.Topology.Regions) > countServing(w) {
+	what := fmt.Sprintf("%d regions", countServingRegions(w))
+	if len(w.Topology.Regions) > countServingRegions(w) {
 		what += " and a lost one"
 	}
 	return r.runStage(w, what, false, func() error { return chaos.Sleep(ctx, r.steadyDuration) })
 }
 
-// newRegionClients manages the clients that write directly to newly added regions.
-type newRegionClients struct {
+// addedRegionClients manages the clients that write directly to newly added regions.
+type addedRegionClients struct {
 	*experiment.World
-	recording experiment.HistoryRecording
-	stops     map[string]func() error // idempotent function that stops the clients of each region
+	recording    experiment.HistoryRecording
+	stopByRegion map[string]func() error // idempotent function that stops the clients of each region
 }
 
 // ratePerAckMode is the number of operations per second sent directly to a new region with each X-Ack mode.
 const ratePerAckMode = 20
 
 // start starts two loads on a new region, one with X-Ack: local and one with X-Ack: peer.
-func (n *newRegionClients) start(ctx context.Context, region string) {
+func (n *addedRegionClients) start(ctx context.Context, region string) {
 	ctx, stop := context.WithCancel(ctx)
 	var sending errgroup.Group
 	for i, ack := range []string{"local", "peer"} {
 		load := n.NewLoadConfig(keyPrefix, workload.MixWithHandles)
-		load.Workload.Seed += uint64(1 + 2*len(n.stops) + i)
+		load.Workload.Seed += uint64(1 + 2*len(n.stopByRegion) + i)
 		load.OpsPerSecond, load.AckLevel, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
@@ -104,14 +104,14 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 			return err
 		})
 	}
-	n.stops[region] = func() error {
+	n.stopByRegion[region] = func() error {
 		stop()
 		return sending.Wait()
 	}
 }
 
-func (n *newRegionClients) stopAll() {
-	for _, end := range n.stops {
+func (n *addedRegionClients) stopAll() {
+	for _, end := range n.stopByRegion {
 		_ = end() // the error was either returned earlier or is reported when the history is closed
 	}
 }

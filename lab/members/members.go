@@ -58,11 +58,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	var rounds []*Round
 	joining := world.RegionNames()[initialRegions:]
 	for range l.Int("rounds") {
-		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyDuration: l.Duration("pause"), joining: joining})
+		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyDuration: l.Duration("pause"), joiningRegions: joining})
 		if err != nil {
 			return err
 		}
-		still, err := runRound(ctx, l, fullTopology(world), &Round{steadyDuration: changing.duration(), joining: joining})
+		still, err := runRound(ctx, l, fullTopology(world), &Round{steadyDuration: changing.duration(), joiningRegions: joining})
 		if err != nil {
 			return err
 		}
@@ -73,20 +73,20 @@ func run(ctx context.Context, l *experiment.Lab) error {
 
 // Round is one run of the load on a fresh world, with or without membership changes.
 type Round struct {
-	ChangesMembership bool                    `json:"changes"`
-	Stages            []*Stage                `json:"stages"`
-	LostRegion        string                  `json:"lost,omitempty"` // name of the destroyed region
-	LostRegionAcks    int                     `json:"taken"`          // writes that the destroyed region had acknowledged
-	FinalStageWrites  map[string]int          `json:"served"`         // writes that each region acknowledged in the last stage
-	Check             *experiment.CheckResult `json:"told"`
+	ChangesMembership       bool                    `json:"changes"`
+	Stages                  []*Stage                `json:"stages"`
+	LostRegion              string                  `json:"lost,omitempty"` // name of the destroyed region
+	WritesAckedByLostRegion int                     `json:"taken"`          // writes that the destroyed region had acknowledged
+	FinalStageWrites        map[string]int          `json:"served"`         // writes that each region acknowledged in the last stage
+	HistoryCheck            *experiment.CheckResult `json:"told"`
 
 	steadyDuration time.Duration // duration of each stage without a membership change
-	joining        []string
+	joiningRegions []string
 }
 
-// mix is the share of each data class in the workload. Writes to handles (unique names) are unrealistically frequent,
+// workloadMix is the share of each data class in the workload. Writes to handles (unique names) are unrealistically frequent,
 // so that even a short outage of handles shows in the results.
-const mix = "counter=35,profile=15,tags=15,prefs=15,handle=20"
+const workloadMix = "counter=35,profile=15,tags=15,prefs=15,handle=20"
 
 // keyPrefix is the prefix of all keys that the experiment writes.
 const keyPrefix = "members"
@@ -94,16 +94,16 @@ const keyPrefix = "members"
 // runRound runs the round r on a new cluster and checks the recorded client history.
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.NewLoadConfig(keyPrefix, mix), w.Topology.RegionNames()[:initialRegions]
+		load, stay := w.NewLoadConfig(keyPrefix, workloadMix), w.Topology.RegionNames()[:initialRegions]
 		load.Targets = load.Targets[:initialRegions]
-		r.Check, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+		r.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
 			_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
-				n := &newRegionClients{World: w, recording: recording, stops: map[string]func() error{}}
+				n := &addedRegionClients{World: w, recording: recording, stopByRegion: map[string]func() error{}}
 				defer n.stopAll()
 				if r.ChangesMembership {
 					return r.changeMembership(ctx, n)
 				}
-				for _, name := range r.joining {
+				for _, name := range r.joiningRegions {
 					n.start(ctx, name)
 				}
 				return r.runSteadyStage(ctx, w)
@@ -111,7 +111,7 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 			return err
 		})
 		if err == nil {
-			r.analyseHistory(r.Check.History, stay, w.Topology.RegionNames())
+			r.analyseHistory(r.HistoryCheck.History, stay, w.Topology.RegionNames())
 		}
 		return err
 	})

@@ -36,8 +36,8 @@ func TestRound_Look(t *testing.T) {
 
 	r := &Round{LostRegion: "ap", Stages: []*Stage{{Begin: begun, End: second(10)}, {Begin: second(10), End: second(16)}, {Begin: second(16), End: second(20)}}}
 	r.analyseHistory(h, []string{"us"}, []string{"us", "sa"})
-	if r.LostRegionAcks != 1 || !cmp.Equal(r.FinalStageWrites, map[string]int{"us": 0, "sa": 1}) {
-		t.Errorf("the lost region had taken %d, and in the end served %v", r.LostRegionAcks, r.FinalStageWrites)
+	if r.WritesAckedByLostRegion != 1 || !cmp.Equal(r.FinalStageWrites, map[string]int{"us": 0, "sa": 1}) {
+		t.Errorf("the lost region had taken %d, and in the end served %v", r.WritesAckedByLostRegion, r.FinalStageWrites)
 	}
 	type seen struct {
 		Elapsed []float64
@@ -46,9 +46,9 @@ func TestRound_Look(t *testing.T) {
 	}
 	var got []seen
 	for _, s := range r.Stages {
-		one := seen{Failed: s.Failed, Silent: s.LongestClaimGap}
+		one := seen{Failed: s.FailedWrites, Silent: s.LongestHandleOutage}
 		for _, w := range s.writes {
-			one.Elapsed = append(one.Elapsed, w.elapsed)
+			one.Elapsed = append(one.Elapsed, w.latencyMillis)
 		}
 		got = append(got, one)
 	}

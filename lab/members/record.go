@@ -15,8 +15,8 @@ import (
 )
 
 // maxSlowdown limits the p99 latency of local writes during membership changes, as a multiple of the p99 with fixed
-// membership. maxClaimGap limits the time between two successful writes to handles (unique names).
-const maxSlowdown, maxClaimGap = 1.5, 10 * time.Second
+// membership. maxHandleOutage limits the time between two successful writes to handles (unique names).
+const maxSlowdown, maxHandleOutage = 1.5, 10 * time.Second
 
 func buildRecord(rounds []*Round, rate float64, network report.Network) *report.Record {
 	r := &report.Record{
@@ -33,37 +33,37 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 		if !one.ChangesMembership {
 			name += ", nothing changes"
 		}
-		one.Check.AddPropertyRows(&properties, name)
-		writes := one.Check.SumProperties("counters", "tags", "registers")
+		one.HistoryCheck.AddPropertyRows(&properties, name)
+		writes := one.HistoryCheck.SumProperties("counters", "tags", "registers")
 		r.Writes += uint64(writes.Checked - writes.Unknown)
-		one.claim(r.Group("round " + name + ": "))
+		one.addAssertions(r.Group("round " + name + ": "))
 	}
-	claimSpeed(r.Group(""), rounds)
+	assertLatency(r.Group(""), rounds)
 	r.Tables, r.Charts = []report.Table{stagesTable(rounds), lostWritesTable(rounds), properties}, charts(rounds)
 	return r
 }
 
-func (r *Round) claim(of report.ClaimGroup) {
-	r.Check.AssertNoViolations(of.Headline())
+func (r *Round) addAssertions(of report.ClaimGroup) {
+	r.HistoryCheck.AssertNoViolations(of.Headline())
 	if !r.ChangesMembership {
 		return
 	}
-	of.Claim(r.Check.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Check.SelfTestFailure, "true"))
-	of.Claim(r.LostRegionAcks > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.LostRegionAcks, len(r.Check.LostWrites))
-	of.Headline().ClaimConverged(r.Check.StateDifference)
+	of.Claim(r.HistoryCheck.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.HistoryCheck.SelfTestFailure, "true"))
+	of.Claim(r.WritesAckedByLostRegion > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.WritesAckedByLostRegion, len(r.HistoryCheck.LostWrites))
+	of.Headline().ClaimConverged(r.HistoryCheck.StateDifference)
 	served, all := []string{}, len(r.FinalStageWrites) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.FinalStageWrites)) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0
 	}
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
-	handles := r.Check.SumProperties("handles")
+	handles := r.HistoryCheck.SumProperties("handles")
 	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }
 
-// claimSpeed asserts that membership changes neither slow down nor fail local writes, and interrupt writes to handles
+// assertLatency asserts that membership changes neither slow down nor fail local writes, and interrupt writes to handles
 // (unique names) only briefly.
-func claimSpeed(of report.ClaimGroup, rounds []*Round) {
+func assertLatency(of report.ClaimGroup, rounds []*Round) {
 	of = of.Headline()
 	everything := func(int, *Stage) bool { return true }
 	changing, still := writeLatency(rounds, true, everything), writeLatency(rounds, false, everything)
@@ -75,12 +75,12 @@ func claimSpeed(of report.ClaimGroup, rounds []*Round) {
 	for _, r := range rounds {
 		for _, s := range r.Stages {
 			if r.ChangesMembership {
-				failed, silent = failed+s.Failed, max(silent, s.LongestClaimGap)
+				failed, silent = failed+s.FailedWrites, max(silent, s.LongestHandleOutage)
 			}
 		}
 	}
 	of.ClaimTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
-	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= maxClaimGap, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
+	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= maxHandleOutage, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.
@@ -102,7 +102,7 @@ func writeLatency(rounds []*Round, changes bool, wanted func(int, *Stage) bool) 
 		for i, s := range r.Stages {
 			if r.ChangesMembership == changes && wanted(i, s) {
 				for _, w := range s.writes {
-					all = append(all, w.elapsed)
+					all = append(all, w.latencyMillis)
 				}
 			}
 		}

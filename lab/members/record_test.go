@@ -14,20 +14,20 @@ import (
 func sound() (changing, still *Round) {
 	begun := time.Now()
 	of := func(changes bool, took float64) *Round {
-		r := &Round{ChangesMembership: changes, Check: &experiment.CheckResult{}}
+		r := &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
-			r.Check.Properties = append(r.Check.Properties, audit.Property{Name: name, Checked: 10})
+			r.HistoryCheck.Properties = append(r.HistoryCheck.Properties, audit.Property{Name: name, Checked: 10})
 		}
 		for i, what := range []string{"2 regions", "ap is added"} {
 			r.Stages = append(r.Stages, &Stage{
 				Name: what, ChangesMembership: i == 1, Begin: begun.Add(time.Duration(i) * time.Minute), End: begun.Add(time.Duration(i+1) * time.Minute),
-				Regions: 2 + i, LongestClaimGap: time.Second, writes: []write{{begun, took}},
+				ServingRegionCount: 2 + i, LongestHandleOutage: time.Second, writes: []writeTiming{{begun, took}},
 			})
 		}
 		return r
 	}
 	changing, still = of(true, 15), of(false, 10)
-	changing.LostRegion, changing.LostRegionAcks, changing.FinalStageWrites = "ap", 9, map[string]int{"us": 3, "eu": 4}
+	changing.LostRegion, changing.WritesAckedByLostRegion, changing.FinalStageWrites = "ap", 9, map[string]int{"us": 3, "eu": 4}
 	return changing, still
 }
 
@@ -44,16 +44,16 @@ func TestRecord_Claims(t *testing.T) {
 		spoil func(changing, still *Round)
 		want  []string
 	}{
-		{func(c, _ *Round) { c.Check.Properties[1].Violated = 1 }, []string{"round 1: " + noViolation}},
-		{func(_, s *Round) { s.Check.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + noViolation}},
-		{func(c, _ *Round) { c.Check.Properties[3].Violated = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
-		{func(c, _ *Round) { c.Check.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
-		{func(c, _ *Round) { c.Check.StateDifference = "eu differs" }, []string{"round 1: all regions converge"}},
-		{func(c, _ *Round) { c.LostRegionAcks = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
+		{func(c, _ *Round) { c.HistoryCheck.Properties[1].Violated = 1 }, []string{"round 1: " + noViolation}},
+		{func(_, s *Round) { s.HistoryCheck.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + noViolation}},
+		{func(c, _ *Round) { c.HistoryCheck.Properties[3].Violated = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
+		{func(c, _ *Round) { c.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
+		{func(c, _ *Round) { c.HistoryCheck.StateDifference = "eu differs" }, []string{"round 1: all regions converge"}},
+		{func(c, _ *Round) { c.WritesAckedByLostRegion = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
 		{func(c, _ *Round) { c.FinalStageWrites["us"] = 0 }, []string{"round 1: and all of them serve"}},
-		{func(c, _ *Round) { c.Stages[1].writes[0].elapsed = 15.1 }, []string{slow}},
-		{func(c, _ *Round) { c.Stages[1].Failed = 1 }, []string{"every local write is acknowledged"}},
-		{func(c, _ *Round) { c.Stages[1].LongestClaimGap = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
+		{func(c, _ *Round) { c.Stages[1].writes[0].latencyMillis = 15.1 }, []string{slow}},
+		{func(c, _ *Round) { c.Stages[1].FailedWrites = 1 }, []string{"every local write is acknowledged"}},
+		{func(c, _ *Round) { c.Stages[1].LongestHandleOutage = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
 		reporttest.WantBroken(t, of(test.spoil), test.want...)
 	}
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{ChangesMembership: changes, Check: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

@@ -15,22 +15,22 @@ import (
 // Stage is a period of a round: either one membership change or the steady time between changes. Its statistics cover
 // only clients of the initial regions.
 type Stage struct {
-	Name              string        `json:"what"`
-	ChangesMembership bool          `json:"changes"`
-	Begin             time.Time     `json:"begin"`
-	End               time.Time     `json:"end"`
-	Regions           int           `json:"regions"`   // number of regions serving at the end of the stage
-	CPUPercent        float64       `json:"busy"`      // utilisation of all processors
-	Failed            int           `json:"failed"`    // local writes that did not succeed
-	LongestClaimGap   time.Duration `json:"silent_ns"` // longest period overlapping the stage in which no write to a handle (unique name) succeeded
+	Name                string        `json:"what"`
+	ChangesMembership   bool          `json:"changes"`
+	Begin               time.Time     `json:"begin"`
+	End                 time.Time     `json:"end"`
+	ServingRegionCount  int           `json:"regions"`   // number of regions serving at the end of the stage
+	CPUPercent          float64       `json:"busy"`      // utilisation of all processors
+	FailedWrites        int           `json:"failed"`    // local writes that did not succeed
+	LongestHandleOutage time.Duration `json:"silent_ns"` // longest period overlapping the stage in which no write to a handle (unique name) succeeded
 
-	writes []write
+	writes []writeTiming
 }
 
-// write is the timing of one successful local write.
-type write struct {
-	sent    time.Time
-	elapsed float64 // latency in milliseconds
+// writeTiming is the timing of one successful local write.
+type writeTiming struct {
+	sentAt        time.Time
+	latencyMillis float64 // latency in milliseconds
 }
 
 func (r *Round) runStage(w *experiment.World, what string, changes bool, do func() error) error {
@@ -39,7 +39,7 @@ func (r *Round) runStage(w *experiment.World, what string, changes bool, do func
 	cpuPercent()
 	err := do()
 	s.CPUPercent = cpuPercent()
-	s.Regions = countServing(w)
+	s.ServingRegionCount = countServingRegions(w)
 	if s.End = time.Now(); changes && err == nil {
 		w.Logf("%s: %.1f s", what, s.seconds())
 	}
@@ -55,8 +55,8 @@ func cpuPercent() float64 {
 	return percent[0]
 }
 
-// countServing returns the number of regions in w that have not been destroyed.
-func countServing(w *experiment.World) int {
+// countServingRegions returns the number of regions in w that have not been destroyed.
+func countServingRegions(w *experiment.World) int {
 	return len(slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return w.RegionsLosingDisks[name] }))
 }
 
@@ -79,18 +79,18 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 		case o.Kind == workload.Read:
 			continue
 		case near && o.Class != workload.Handle:
-			r.stageAt(sent).add(o, sent)
+			r.stageAt(sent).recordWrite(o, sent)
 		case near && o.Outcome == measure.OK:
 			claims = append(claims, completed)
 		}
 		if o.Outcome == measure.OK && o.ServedBy == r.LostRegion {
-			r.LostRegionAcks++
+			r.WritesAckedByLostRegion++
 		}
 		if _, ok := r.FinalStageWrites[o.ServedBy]; ok && o.Outcome == measure.OK && !sent.Before(last.Begin) {
 			r.FinalStageWrites[o.ServedBy]++
 		}
 	}
-	r.findClaimGaps(claims)
+	r.findHandleOutages(claims)
 }
 
 // stageAt returns the stage that contains moment. A time outside all stages maps to the first or last stage.
@@ -103,16 +103,16 @@ func (r *Round) stageAt(moment time.Time) *Stage {
 	return r.Stages[len(r.Stages)-1]
 }
 
-func (s *Stage) add(o *history.Record, sent time.Time) {
+func (s *Stage) recordWrite(o *history.Record, sent time.Time) {
 	if o.Outcome != measure.OK {
-		s.Failed++
+		s.FailedWrites++
 		return
 	}
-	s.writes = append(s.writes, write{sent, float64(o.EndNanos-o.StartNanos) / 1e6})
+	s.writes = append(s.writes, writeTiming{sent, float64(o.EndNanos-o.StartNanos) / 1e6})
 }
 
-// findClaimGaps sets each stage's LongestClaimGap, given the times at which writes to handles (unique names) succeeded.
-func (r *Round) findClaimGaps(responses []time.Time) {
+// findHandleOutages sets each stage's LongestHandleOutage, given the times at which writes to handles (unique names) succeeded.
+func (r *Round) findHandleOutages(responses []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
 	responses = append(responses, end)
 	slices.SortFunc(responses, time.Time.Compare)
@@ -120,7 +120,7 @@ func (r *Round) findClaimGaps(responses []time.Time) {
 	for _, now := range responses {
 		for _, s := range r.Stages {
 			if last.Before(s.End) && now.After(s.Begin) {
-				s.LongestClaimGap = max(s.LongestClaimGap, now.Sub(last))
+				s.LongestHandleOutage = max(s.LongestHandleOutage, now.Sub(last))
 			}
 		}
 		last = now

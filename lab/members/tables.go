@@ -25,7 +25,7 @@ func stagesTable(rounds []*Round) report.Table {
 				if r.ChangesMembership == changes {
 					s := r.Stages[i]
 					lasted, busy = append(lasted, s.seconds()), append(busy, s.CPUPercent)
-					failed, silent = failed+s.Failed, max(silent, s.LongestClaimGap)
+					failed, silent = failed+s.FailedWrites, max(silent, s.LongestHandleOutage)
 				}
 			}
 			name, w := first.Name, writeLatency(rounds, changes, func(at int, _ *Stage) bool { return at == i })
@@ -57,8 +57,8 @@ func lostWritesTable(rounds []*Round) report.Table {
 	}
 	for _, r := range rounds {
 		if r.LostRegion != "" {
-			oldest := trend.SummariseBy(r.Check.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
-			t.Add(r.LostRegion, r.LostRegionAcks, len(r.Check.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
+			oldest := trend.SummariseBy(r.HistoryCheck.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
+			t.Add(r.LostRegion, r.WritesAckedByLostRegion, len(r.HistoryCheck.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
 		}
 	}
 	return t
@@ -82,19 +82,19 @@ func charts(rounds []*Round) []report.Chart {
 	}
 }
 
-const interval = 2 * time.Second
+const chartInterval = 2 * time.Second
 
 // p99Series returns the p99 write latency of each interval of the round.
 func (r *Round) p99Series() (points []report.XY) {
 	took := map[int][]float64{}
 	for _, s := range r.Stages {
 		for _, w := range s.writes {
-			i := int(w.sent.Sub(r.Stages[0].Begin) / interval)
-			took[i] = append(took[i], w.elapsed)
+			i := int(w.sentAt.Sub(r.Stages[0].Begin) / chartInterval)
+			took[i] = append(took[i], w.latencyMillis)
 		}
 	}
-	for i := range int(r.duration() / interval) {
-		points = append(points, report.XY{X: (float64(i) + 0.5) * interval.Seconds(), Y: trend.Summarise(took[i]).P99})
+	for i := range int(r.duration() / chartInterval) {
+		points = append(points, report.XY{X: (float64(i) + 0.5) * chartInterval.Seconds(), Y: trend.Summarise(took[i]).P99})
 	}
 	return points
 }
@@ -102,11 +102,11 @@ func (r *Round) p99Series() (points []report.XY) {
 // regionCountSeries returns the number of serving regions over time. A membership change appears as a slope that spans
 // its duration.
 func (r *Round) regionCountSeries() (points []report.XY) {
-	before := r.Stages[0].Regions
+	before := r.Stages[0].ServingRegionCount
 	for _, s := range r.Stages {
 		begin := s.Begin.Sub(r.Stages[0].Begin).Seconds()
-		points = append(points, report.XY{X: begin, Y: float64(before)}, report.XY{X: begin + s.seconds(), Y: float64(s.Regions)})
-		before = s.Regions
+		points = append(points, report.XY{X: begin, Y: float64(before)}, report.XY{X: begin + s.seconds(), Y: float64(s.ServingRegionCount)})
+		before = s.ServingRegionCount
 	}
 	return points
 }
