@@ -64,7 +64,7 @@ func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, se
 // measure runs the step's load and records its metrics. It waits until the region has applied all replayed log entries.
 func (s *loadStep) measure(ctx context.Context, w *experiment.World, players []*fakePeer) error {
 	region := w.Regions[regionUnderTest(w.Topology).Name]
-	before, err := meter.Metrics(region)
+	before, err := meter.ScrapeMetrics(region)
 	if err != nil {
 		return err
 	}
@@ -74,7 +74,7 @@ func (s *loadStep) measure(ctx context.Context, w *experiment.World, players []*
 	if err := awaitApplied(ctx, w, players); err != nil {
 		return err
 	}
-	after, err := meter.Metrics(region)
+	after, err := meter.ScrapeMetrics(region)
 	const entries = "pangea_shipper_entries_total"
 	s.Metrics = regionMetrics{after.Sum(entries, nil) - before.Sum(entries, nil), visibilityLagHistogram(after).Since(visibilityLagHistogram(before)).Quantile(0.99)}
 	return err

@@ -45,7 +45,7 @@ func (e EntryComparison) String() string {
 func readSurvivorState(w *experiment.World, lost string) (s survivorState, err error) {
 	s.storedVector = crdt.Vector{}
 	for _, name := range w.Topology.Peers(lost) {
-		stored, err := meter.Stored(w.Regions[name])
+		stored, err := meter.StoredVector(w.Regions[name])
 		if err != nil {
 			return s, fmt.Errorf("ask %s: %w", name, err)
 		}

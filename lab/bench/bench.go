@@ -192,7 +192,7 @@ func openJSONOutput(c *cli.Command) (io.WriteCloser, error) {
 // measureAllRounds warms up the world and runs all rounds.
 func (r *Report) measureAllRounds(ctx context.Context, w *experiment.World) (err error) {
 	m := meter.New(w.Topology, w.Processes, time.Second, w.Databases.OpenDatabase)
-	m.Watch("lab", os.Getpid())
+	m.WatchProcess("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
 	ctx, stop := context.WithCancel(ctx)
 	metering.Go(func() error { return m.Run(ctx) }) // if metric sampling fails, the benchmark is cancelled
@@ -237,7 +237,7 @@ func (r *Report) measureOneRun(ctx context.Context, w *experiment.World, m *mete
 func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
 	started := func(pid int, first bool) {
 		r.GeneratorHadPriority = first
-		m.Watch("gen", pid)
+		m.WatchProcess("gen", pid)
 	}
 	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.ReadPercent), "-duration", duration.String(),
 		"-mix", r.ClassMix, "-keys", fmt.Sprint(r.KeysPerClass), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",

@@ -112,9 +112,9 @@ func (s *tableBuilder) addLoadRows() {
 
 // addLinkRows adds the rows for the i-th replication link. Each row shows how far a measured latency exceeds the link's
 // configured or measured network delay.
-func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
-	s.addHeading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
-	above := func(name string, spreads func(meter.Link) (of, above meter.Distribution)) {
+func (s *tableBuilder) addLinkRows(i int, l meter.LinkStats) {
+	s.addHeading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Destination, l.OneWayDelay))
+	above := func(name string, spreads func(meter.LinkStats) (of, above meter.Distribution)) {
 		figure := func(quantile func(meter.Distribution) time.Duration) func(*Run) float64 {
 			return func(r *Run) float64 {
 				of, above := spreads(r.ResourceUsage.Links[i])
@@ -126,11 +126,13 @@ func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
 		}
 		s.addRow(name, "ms", figure(func(s meter.Distribution) time.Duration { return s.P50 }), figure(func(s meter.Distribution) time.Duration { return s.P99 }))
 	}
-	way := func(l meter.Link) meter.Distribution { return meter.Distribution{Count: 1, P50: l.Delay, P99: l.Delay} }
-	above("message above one way, p50 / p99", func(l meter.Link) (of, above meter.Distribution) { return l.MessageLatency, way(l) })
-	above("write visible above one way", func(l meter.Link) (of, above meter.Distribution) { return l.VisibilityLag, way(l) })
-	above("write visible above the message", func(l meter.Link) (of, above meter.Distribution) { return l.VisibilityLag, l.MessageLatency })
-	above("commit to commit above one way", func(l meter.Link) (of, above meter.Distribution) { return l.ApplyLag, way(l) })
+	way := func(l meter.LinkStats) meter.Distribution {
+		return meter.Distribution{Count: 1, P50: l.OneWayDelay, P99: l.OneWayDelay}
+	}
+	above("message above one way, p50 / p99", func(l meter.LinkStats) (of, above meter.Distribution) { return l.MessageLatency, way(l) })
+	above("write visible above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.VisibilityLag, way(l) })
+	above("write visible above the message", func(l meter.LinkStats) (of, above meter.Distribution) { return l.VisibilityLag, l.MessageLatency })
+	above("commit to commit above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.ApplyLag, way(l) })
 }
 
 // addCostRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
@@ -166,7 +168,7 @@ func (s *tableBuilder) addCostRows(cost *meter.Report) {
 		})
 	}
 	s.addHeading("bytes per write")
-	sum := func(c *meter.Report, of func(meter.Log) uint64) (sum float64) {
+	sum := func(c *meter.Report, of func(meter.LogGrowth) uint64) (sum float64) {
 		for _, l := range c.Logs {
 			sum += float64(of(l))
 		}
@@ -175,9 +177,9 @@ func (s *tableBuilder) addCostRows(cost *meter.Report) {
 	for i, l := range cost.Logs {
 		perWrite("WAL of "+l.Region, "B", func(c *meter.Report) float64 { return float64(c.Logs[i].WALBytes) })
 	}
-	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.Log) uint64 { return l.StreamBytes }) })
+	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.LogGrowth) uint64 { return l.StreamBytes }) })
 	s.addRow("writes in an entry", "", func(r *Run) float64 {
-		return float64(r.ResourceUsage.Events()) / max(1, sum(r.ResourceUsage, func(l meter.Log) uint64 { return l.Entries }))
+		return float64(r.ResourceUsage.Events()) / max(1, sum(r.ResourceUsage, func(l meter.LogGrowth) uint64 { return l.Entries }))
 	})
 }
 

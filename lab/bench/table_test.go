@@ -18,10 +18,10 @@ func one(round int, way string) *Run {
 		LoadReport: &measure.Report{OfferedRate: 6000, Writes: measure.LatencyRow{P50: ms(2), P99: ms(10)}},
 		ResourceUsage: &meter.Report{
 			Elapsed:   time.Second,
-			Processes: []meter.Process{{Name: "region-us", CPU: 3 * time.Second}},
-			Logs:      []meter.Log{{Region: "us", Events: 3000, Entries: 300, StreamBytes: 90_000, WALBytes: 600_000}},
-			Links: []meter.Link{{
-				Origin: "us", Region: "eu", Delay: 40 * time.Millisecond,
+			Processes: []meter.ProcessUsage{{Name: "region-us", CPU: 3 * time.Second}},
+			Logs:      []meter.LogGrowth{{Region: "us", Events: 3000, Entries: 300, StreamBytes: 90_000, WALBytes: 600_000}},
+			Links: []meter.LinkStats{{
+				Origin: "us", Destination: "eu", OneWayDelay: 40 * time.Millisecond,
 				MessageLatency: meter.Distribution{Count: 20, P50: 41 * time.Millisecond, P99: 50 * time.Millisecond},
 				VisibilityLag:  meter.Distribution{Count: 20, P50: 50 * time.Millisecond, P99: 80 * time.Millisecond},
 			}},

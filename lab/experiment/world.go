@@ -119,7 +119,7 @@ func (w *World) Chaos() *chaos.World {
 
 // AppliedVector returns the version vector that region has applied.
 func (w *World) AppliedVector(region string) (crdt.Vector, error) {
-	v, err := meter.Applied(w.Regions[region])
+	v, err := meter.AppliedVector(w.Regions[region])
 	if err != nil {
 		return nil, fmt.Errorf("ask %s: %w", region, err)
 	}
@@ -134,7 +134,7 @@ const replicationTimeout, convergenceTimeout = 2 * time.Minute, 5 * time.Minute
 func (w *World) AwaitReplication(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, replicationTimeout)
 	defer cancel()
-	return meter.Drain(ctx, w.Regions)
+	return meter.AwaitReplication(ctx, w.Regions)
 }
 
 // VerifyConverged returns an error, and prints the differences, unless all regions hold the same state.

@@ -87,7 +87,7 @@ func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
 	end := t.started.Add(t.Elapsed)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
 	for i, l := range all.Links { // both reports list the links in the same order
-		t.Links = append(t.Links, LinkStats{Name: l.Origin + " → " + l.Region, OneWayDelay: l.Delay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
+		t.Links = append(t.Links, LinkStats{Name: l.Origin + " → " + l.Destination, OneWayDelay: l.OneWayDelay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {
 		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Elapsed, time.Nanosecond).Seconds()

@@ -16,7 +16,7 @@ func TestAccount_CountsChildrenThatCameAndWent(t *testing.T) {
 	shell, in, out := startShell(t)
 	a, parts := newCPUTracker(), map[int32]string{int32(shell.Process.Pid): "shell"}
 	const want = 200 * time.Millisecond
-	var seen usage
+	var seen resourceUsage
 	until(t, func() bool {
 		seen = look(t, a, parts)
 		return seen.cpu >= want
@@ -53,7 +53,7 @@ func startShell(t *testing.T) (shell *exec.Cmd, in io.Writer, out io.Reader) {
 	return shell, stdin, stdout
 }
 
-func look(t *testing.T, a *cpuTracker, parts map[int32]string) usage {
+func look(t *testing.T, a *cpuTracker, parts map[int32]string) resourceUsage {
 	t.Helper()
 	uses, err := a.sample(t.Context(), parts)
 	if err != nil {

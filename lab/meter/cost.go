@@ -40,8 +40,8 @@ func CPUByProcess(ctx context.Context, pids map[string]int, do func() error) (ma
 	}
 	done := do()
 	_, err := a.sample(ctx, names)
-	a.cpu[StealTimeKey] = stealTime(ctx) - before
-	return a.cpu, errors.Join(done, err)
+	a.cpuByName[StealTimeKey] = stealTime(ctx) - before
+	return a.cpuByName, errors.Join(done, err)
 }
 
 // StealTimeKey is the key under which CPUByProcess reports the CPU time that the hypervisor gave to other guests.
@@ -53,5 +53,5 @@ func stealTime(ctx context.Context) time.Duration {
 	if err != nil || len(times) == 0 {
 		return 0
 	}
-	return seconds(times[0].Steal)
+	return secondsToDuration(times[0].Steal)
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Drain waits until every region has applied all entries that any region had applied at the call, and returns how long
+// AwaitReplication waits until every region has applied all entries that any region had applied at the call, and returns how long
 // that took. On timeout, the error names a region that is behind.
-func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duration, error) {
+func AwaitReplication(ctx context.Context, regions map[string]*client.Client) (time.Duration, error) {
 	var (
 		heads   crdt.Vector // version vector that all regions must reach; set by the first poll to which all respond
 		missing error
@@ -34,7 +34,7 @@ func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duratio
 func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {
-		vector, err := Applied(c)
+		vector, err := AppliedVector(c)
 		if err != nil {
 			return fmt.Errorf("ask %s: %w", name, err)
 		}
@@ -52,8 +52,8 @@ func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error 
 	return nil
 }
 
-// Applied returns the version vector that the region behind c has applied.
-func Applied(c *client.Client) (crdt.Vector, error) {
+// AppliedVector returns the version vector that the region behind c has applied.
+func AppliedVector(c *client.Client) (crdt.Vector, error) {
 	var s region.Status
 	if err := c.Get("/status", &s); err != nil {
 		return nil, err
@@ -61,8 +61,8 @@ func Applied(c *client.Client) (crdt.Vector, error) {
 	return crdt.ParseVector(s.Vector)
 }
 
-// Stored returns the version vector that the region behind c has stored, including entries that it has not applied yet.
-func Stored(c *client.Client) (crdt.Vector, error) {
+// StoredVector returns the version vector that the region behind c has stored, including entries that it has not applied yet.
+func StoredVector(c *client.Client) (crdt.Vector, error) {
 	var s region.Status
 	if err := c.Get("/status", &s); err != nil {
 		return nil, err

@@ -43,11 +43,11 @@ type Meter struct {
 	world                        *topology.Topology
 	processes                    ProcessSet
 	interval                     time.Duration
-	database                     func(region string) (*sql.DB, error)
+	openDatabase                 func(region string) (*sql.DB, error)
 	linkProbes, visibilityProbes probeResults
 
 	mu             sync.Mutex
-	names          []string         // process names, in report order
+	processNames   []string         // process names, in report order
 	extraProcesses map[int32]string // names of the processes added by WatchProcess, by pid
 	samples        []sample
 }
@@ -55,22 +55,22 @@ type Meter struct {
 // New returns a Meter that samples at the given interval. database opens a region's database to read its WAL position;
 // if it is nil, WAL is not measured.
 func New(world *topology.Topology, parts ProcessSet, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
-	return &Meter{world: world, processes: parts, interval: every, database: database, names: slices.Clone(parts.ProcessNames()), extraProcesses: map[int32]string{}}
+	return &Meter{world: world, processes: parts, interval: every, openDatabase: database, processNames: slices.Clone(parts.ProcessNames()), extraProcesses: map[int32]string{}}
 }
 
-// Watch adds a process that is not part of the cluster, such as a load generator, to the measurements. Processes with
+// WatchProcess adds a process that is not part of the cluster, such as a load generator, to the measurements. Processes with
 // the same name are reported as their sum.
-func (m *Meter) Watch(name string, pid int) {
+func (m *Meter) WatchProcess(name string, pid int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if !slices.Contains(m.names, name) {
-		m.names = append(m.names, name)
+	if !slices.Contains(m.processNames, name) {
+		m.processNames = append(m.processNames, name)
 	}
 	m.extraProcesses[int32(pid)] = name
 }
 
-// probeEvery is how often each region is probed.
-const probeEvery = 100 * time.Millisecond
+// probeInterval is how often each region is probed.
+const probeInterval = 100 * time.Millisecond
 
 // Run samples and probes until ctx is done, and then returns nil. Report may be called during and after Run.
 func (m *Meter) Run(ctx context.Context) error {
@@ -98,7 +98,7 @@ func (m *Meter) Run(ctx context.Context) error {
 		probes.Go(func() { probePeriodically(ctx, sender.send) })
 	}
 	_ = poll.Until(ctx, m.interval, func() (bool, error) { // the only possible error is the cancellation of ctx
-		if sample := s.takeSample(ctx, m.watched()); ctx.Err() == nil {
+		if sample := s.takeSample(ctx, m.watchedProcesses()); ctx.Err() == nil {
 			m.mu.Lock()
 			m.samples = append(m.samples, sample)
 			m.mu.Unlock()
@@ -108,7 +108,7 @@ func (m *Meter) Run(ctx context.Context) error {
 	return nil
 }
 
-func (m *Meter) watched() map[int32]string {
+func (m *Meter) watchedProcesses() map[int32]string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return maps.Clone(m.extraProcesses)
@@ -119,7 +119,7 @@ func (m *Meter) watched() map[int32]string {
 func probePeriodically(ctx context.Context, probe func(context.Context)) {
 	var inFlight sync.WaitGroup
 	defer inFlight.Wait()
-	gen.RunEvery(ctx, probeEvery, func() {
+	gen.RunEvery(ctx, probeInterval, func() {
 		inFlight.Go(func() { probe(ctx) })
 	})
 }

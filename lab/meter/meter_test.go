@@ -36,7 +36,7 @@ func TestMeter_ReportsWhatARunCost(t *testing.T) {
 	until(t, func() bool { return seen(m.Report(begun, time.Now())) })
 	const writes = 200
 	write(t, s, writes)
-	if _, err := meter.Drain(t.Context(), regions(t, s)); err != nil {
+	if _, err := meter.AwaitReplication(t.Context(), regions(t, s)); err != nil {
 		t.Fatal(err)
 	}
 	var r *meter.Report
@@ -72,7 +72,7 @@ func start(t *testing.T) *stack.Stack {
 
 // seen reports whether there is a first sample, and a probe of each kind on each link.
 func seen(r *meter.Report) bool {
-	return r.Elapsed > 0 && !slices.ContainsFunc(r.Links, func(l meter.Link) bool {
+	return r.Elapsed > 0 && !slices.ContainsFunc(r.Links, func(l meter.LinkStats) bool {
 		return l.MessageLatency.Count == 0 || l.VisibilityLag.Count == 0
 	})
 }
@@ -122,14 +122,14 @@ func checkLinks(t *testing.T, r *meter.Report) {
 		t.Fatalf("got %d links, want 2", len(r.Links))
 	}
 	for _, l := range r.Links {
-		if l.Delay != 10*time.Millisecond || l.MessageLatency.P50 < 8*time.Millisecond || l.MessageLatency.P50 > 5*time.Second {
-			t.Errorf("%s to %s: a message took %v, one way is %v", l.Origin, l.Region, l.MessageLatency.P50, l.Delay)
+		if l.OneWayDelay != 10*time.Millisecond || l.MessageLatency.P50 < 8*time.Millisecond || l.MessageLatency.P50 > 5*time.Second {
+			t.Errorf("%s to %s: a message took %v, one way is %v", l.Origin, l.Destination, l.MessageLatency.P50, l.OneWayDelay)
 		}
 		if l.VisibilityLag.P50 < 5*time.Millisecond || l.VisibilityLag.TimedOut > 0 || l.ApplyLag.Count == 0 {
-			t.Errorf("%s to %s: visible %+v, applied %+v", l.Origin, l.Region, l.VisibilityLag, l.ApplyLag)
+			t.Errorf("%s to %s: visible %+v, applied %+v", l.Origin, l.Destination, l.VisibilityLag, l.ApplyLag)
 		}
 		if len(l.Lag) < 2 {
-			t.Errorf("%s to %s: %d samples of the lag", l.Origin, l.Region, len(l.Lag))
+			t.Errorf("%s to %s: %d samples of the lag", l.Origin, l.Destination, len(l.Lag))
 		}
 	}
 }

@@ -19,17 +19,17 @@ type probeResult struct {
 
 // probeResults collects the results of one kind of probe for each link. It is safe for concurrent use.
 type probeResults struct {
-	mu  sync.Mutex
-	all map[linkID][]probeResult
+	mu     sync.Mutex
+	byLink map[linkID][]probeResult
 }
 
 func (t *probeResults) add(w linkID, one probeResult) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.all == nil {
-		t.all = map[linkID][]probeResult{}
+	if t.byLink == nil {
+		t.byLink = map[linkID][]probeResult{}
 	}
-	t.all[w] = append(t.all[w], one)
+	t.byLink[w] = append(t.byLink[w], one)
 }
 
 // distribution summarises the probes on link w that started between from and to.
@@ -37,7 +37,7 @@ func (t *probeResults) distribution(w linkID, from, to time.Time) (s Distributio
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var took []float64
-	for _, one := range t.all[w] {
+	for _, one := range t.byLink[w] {
 		switch {
 		case one.at.Before(from) || one.at.After(to):
 		case one.timedOut:

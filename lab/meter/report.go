@@ -13,20 +13,20 @@ import (
 type Report struct {
 	Elapsed time.Duration `json:"took_ns"`
 
-	Processes []Process `json:"processes"` // the cluster's processes in start order, followed by those added by WatchProcess
-	Logs      []Log     `json:"logs"`      // one log per region, in the order of topology.yaml
-	Links     []Link    `json:"links"`     // replication links, sorted by origin and then by destination
+	Processes []ProcessUsage `json:"processes"` // the cluster's processes in start order, followed by those added by WatchProcess
+	Logs      []LogGrowth    `json:"logs"`      // one log per region, in the order of topology.yaml
+	Links     []LinkStats    `json:"links"`     // replication links, sorted by origin and then by destination
 }
 
-// Process holds the resource use of one process and its descendants.
-type Process struct {
+// ProcessUsage holds the resource use of one process and its descendants.
+type ProcessUsage struct {
 	Name string        `json:"name"`
 	CPU  time.Duration `json:"cpu_ns"` // user and system time within the window
 	RSS  []trend.Point `json:"rss"`    // resident bytes; shared memory counts once
 }
 
-// Log holds the growth of one region's replication log and WAL during the measured time window.
-type Log struct {
+// LogGrowth holds the growth of one region's replication log and WAL during the measured time window.
+type LogGrowth struct {
 	Region      string `json:"region"`
 	Events      uint64 `json:"events"`       // events committed by the region's clients
 	Entries     uint64 `json:"entries"`      // entries published to the region's stream
@@ -34,11 +34,11 @@ type Log struct {
 	WALBytes    uint64 `json:"wal_bytes"`    // WAL written for both local and replicated writes
 }
 
-// Link holds the latency and replication lag from the region Origin to the region Destination.
-type Link struct {
-	Origin string        `json:"origin"`
-	Region string        `json:"region"`
-	Delay  time.Duration `json:"delay_ns"` // configured one-way latency
+// LinkStats holds the latency and replication lag from the region Origin to the region Destination.
+type LinkStats struct {
+	Origin      string        `json:"origin"`
+	Destination string        `json:"region"`
+	OneWayDelay time.Duration `json:"delay_ns"` // configured one-way latency
 
 	MessageLatency Distribution `json:"message"` // one-way latency of a probe message over the link
 	VisibilityLag  Distribution `json:"visible"` // time from a write's acknowledgement at Origin until it is readable at Destination
@@ -68,39 +68,39 @@ func (r *Report) Events() (sum uint64) {
 func (m *Meter) Report(from, to time.Time) *Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	w := window(slices.DeleteFunc(slices.Clone(m.samples), func(s sample) bool { return s.at.Before(from) || s.at.After(to) }))
+	w := sampleWindow(slices.DeleteFunc(slices.Clone(m.samples), func(s sample) bool { return s.at.Before(from) || s.at.After(to) }))
 	r := &Report{}
 	if len(w) > 0 {
 		r.Elapsed = w[len(w)-1].at.Sub(w[0].at)
 	}
-	for _, name := range m.names {
-		r.Processes = append(r.Processes, Process{Name: name, CPU: seconds(w.increase(keyOf(cpu, name))), RSS: w.series(keyOf(rss, name))})
+	for _, name := range m.processNames {
+		r.Processes = append(r.Processes, ProcessUsage{Name: name, CPU: secondsToDuration(w.increase(seriesKeyOf(metricCPUSeconds, name))), RSS: w.series(seriesKeyOf(metricRSSBytes, name))})
 	}
-	grown := func(f metric, region string) uint64 { return uint64(w.increase(keyOf(f, region))) }
+	grown := func(f metricKind, region string) uint64 { return uint64(w.increase(seriesKeyOf(f, region))) }
 	for _, region := range m.world.RegionNames() {
-		r.Logs = append(r.Logs, Log{
-			Region: region, Events: grown(events, region), Entries: grown(entries, region), StreamBytes: grown(stream, region), WALBytes: grown(wal, region),
+		r.Logs = append(r.Logs, LogGrowth{
+			Region: region, Events: grown(metricEventsCommitted, region), Entries: grown(metricEntriesPublished, region), StreamBytes: grown(metricStreamBytes, region), WALBytes: grown(metricWALBytes, region),
 		})
 		for _, origin := range m.world.Peers(region) {
 			link := linkID{origin, region}
-			r.Links = append(r.Links, Link{
-				Origin: origin, Region: region, Delay: m.world.RoundTripTime(origin, region) / 2,
+			r.Links = append(r.Links, LinkStats{
+				Origin: origin, Destination: region, OneWayDelay: m.world.RoundTripTime(origin, region) / 2,
 				MessageLatency: m.linkProbes.distribution(link, from, to), VisibilityLag: m.visibilityProbes.distribution(link, from, to),
-				ApplyLag: w.applyLag(link), Lag: w.series(key{lag, link}),
+				ApplyLag: w.applyLag(link), Lag: w.series(seriesKey{metricLagSeconds, link}),
 			})
 		}
 	}
-	slices.SortFunc(r.Links, func(a, b Link) int {
-		return cmp.Or(cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Region, b.Region))
+	slices.SortFunc(r.Links, func(a, b LinkStats) int {
+		return cmp.Or(cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Destination, b.Destination))
 	})
 	return r
 }
 
-// window holds the samples of a time range, in chronological order.
-type window []sample
+// sampleWindow holds the samples of a time range, in chronological order.
+type sampleWindow []sample
 
 // series returns the sampled values of the metric k, with times in seconds since the window's first sample.
-func (w window) series(k key) (points []trend.Point) {
+func (w sampleWindow) series(k seriesKey) (points []trend.Point) {
 	for _, s := range w {
 		if value, ok := s.values[k]; ok {
 			points = append(points, trend.Point{At: s.at.Sub(w[0].at).Seconds(), Value: value})
@@ -110,7 +110,7 @@ func (w window) series(k key) (points []trend.Point) {
 }
 
 // increase returns how much the counter k rose in the window. A decrease is treated as a counter reset.
-func (w window) increase(k key) float64 {
+func (w sampleWindow) increase(k seriesKey) float64 {
 	points := w.series(k)
 	if len(points) == 0 {
 		return 0
@@ -122,10 +122,10 @@ func (w window) increase(k key) float64 {
 	return last - first
 }
 
-func (w window) applyLag(link linkID) Distribution {
+func (w sampleWindow) applyLag(link linkID) Distribution {
 	var all []scrape.Histogram
 	for _, s := range w {
-		if h, ok := s.applied[link]; ok {
+		if h, ok := s.applyLagByLink[link]; ok {
 			all = append(all, h)
 		}
 	}
@@ -136,7 +136,7 @@ func (w window) applyLag(link linkID) Distribution {
 	if h.Count() == 0 {
 		return Distribution{}
 	}
-	return Distribution{Count: h.Count(), P50: seconds(h.Quantile(0.50)), P99: seconds(h.Quantile(0.99))}
+	return Distribution{Count: h.Count(), P50: secondsToDuration(h.Quantile(0.50)), P99: secondsToDuration(h.Quantile(0.99))}
 }
 
-func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
+func secondsToDuration(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }

@@ -21,38 +21,38 @@ import (
 
 // sample holds the values read at one time. Unavailable values are omitted.
 type sample struct {
-	at      time.Time
-	values  map[key]float64
-	applied map[linkID]scrape.Histogram
+	at             time.Time
+	values         map[seriesKey]float64
+	applyLagByLink map[linkID]scrape.Histogram
 }
 
-// key identifies one metric of a process, region or link.
-type key struct {
-	metric metric
+// seriesKey identifies one metric of a process, region or link.
+type seriesKey struct {
+	metric metricKind
 	linkID // the measured link; for a process or region, origin holds its name and region is empty
 }
 
-type metric int
+type metricKind int
 
 const (
-	cpu metric = iota // CPU time in seconds
-	rss
-	events  // events committed by clients
-	entries // entries published to the stream
-	stream  // bytes published to the stream
-	wal     // WAL position in bytes
-	lag     // replication lag in seconds
+	metricCPUSeconds metricKind = iota // CPU time in seconds
+	metricRSSBytes
+	metricEventsCommitted  // events committed by clients
+	metricEntriesPublished // entries published to the stream
+	metricStreamBytes      // bytes published to the stream
+	metricWALBytes         // WAL position in bytes
+	metricLagSeconds       // replication lag in seconds
 )
 
-func keyOf(f metric, name string) key { return key{f, linkID{origin: name}} }
+func seriesKeyOf(f metricKind, name string) seriesKey { return seriesKey{f, linkID{origin: name}} }
 
 // sampler reads metrics from processes, regions and databases. It is not safe for concurrent use.
 type sampler struct {
-	parts     ProcessSet
-	pids      map[string]int // cached pids, by process name
-	tracker   *cpuTracker
-	regions   map[string]*client.Client
-	databases map[string]*sql.DB // empty if WAL is not measured
+	processSet ProcessSet
+	pids       map[string]int // cached pids, by process name
+	tracker    *cpuTracker
+	regions    map[string]*client.Client
+	databases  map[string]*sql.DB // empty if WAL is not measured
 }
 
 // sampleTimeout limits each request for metrics. A slower response would be too far from the sample's timestamp to be
@@ -60,16 +60,16 @@ type sampler struct {
 const sampleTimeout = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
-	s := &sampler{parts: m.processes, tracker: newCPUTracker(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
+	s := &sampler{processSet: m.processes, tracker: newCPUTracker(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
 	for _, r := range gen.RegionEndpoints(m.world) {
 		var err error
 		if s.regions[r.Name], err = r.Client(sampleTimeout); err != nil {
 			return nil, err
 		}
-		if m.database == nil {
+		if m.openDatabase == nil {
 			continue
 		}
-		if s.databases[r.Name], err = m.database(r.Name); err != nil {
+		if s.databases[r.Name], err = m.openDatabase(r.Name); err != nil {
 			return nil, err
 		}
 	}
@@ -89,17 +89,17 @@ func (s *sampler) close() {
 func (s *sampler) takeSample(ctx context.Context, added map[int32]string) sample {
 	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
-	all := sample{at: time.Now(), values: map[key]float64{}, applied: map[linkID]scrape.Histogram{}}
+	all := sample{at: time.Now(), values: map[seriesKey]float64{}, applyLagByLink: map[linkID]scrape.Histogram{}}
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	ask := func(source func(*sample) error) {
 		asking.Go(func() {
-			one := sample{values: map[key]float64{}, applied: map[linkID]scrape.Histogram{}}
+			one := sample{values: map[seriesKey]float64{}, applyLagByLink: map[linkID]scrape.Histogram{}}
 			if source(&one) == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				maps.Copy(all.values, one.values)
-				maps.Copy(all.applied, one.applied)
+				maps.Copy(all.applyLagByLink, one.applyLagByLink)
 			}
 		})
 	}
@@ -110,16 +110,16 @@ func (s *sampler) takeSample(ctx context.Context, added map[int32]string) sample
 		ask(func(one *sample) error {
 			var position float64 // WAL bytes since the database was created
 			err := db.QueryRowContext(ctx, "SELECT pg_current_wal_lsn() - '0/0'").Scan(&position)
-			one.values[keyOf(wal, name)] = position
+			one.values[seriesKeyOf(metricWALBytes, name)] = position
 			return err
 		})
 	}
-	ask(func(one *sample) error { return s.processes(ctx, one, added) })
+	ask(func(one *sample) error { return s.sampleProcesses(ctx, one, added) })
 	asking.Wait()
 	return all
 }
 
-func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]string) error {
+func (s *sampler) sampleProcesses(ctx context.Context, one *sample, added map[int32]string) error {
 	if err := s.refreshPids(ctx); err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]st
 	}
 	uses, err := s.tracker.sample(ctx, added)
 	for name, u := range uses {
-		one.values[keyOf(cpu, name)], one.values[keyOf(rss, name)] = u.cpu.Seconds(), float64(u.rss)
+		one.values[seriesKeyOf(metricCPUSeconds, name)], one.values[seriesKeyOf(metricRSSBytes, name)] = u.cpu.Seconds(), float64(u.rss)
 	}
 	return err
 }
@@ -136,19 +136,19 @@ func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]st
 // refreshPids looks up the pids again only if a process is missing or has exited. The lookup may query a container
 // engine, which costs more than the rest of a sample.
 func (s *sampler) refreshPids(ctx context.Context) (err error) {
-	complete := len(s.pids) == len(s.parts.ProcessNames())
+	complete := len(s.pids) == len(s.processSet.ProcessNames())
 	for _, pid := range s.pids {
 		there, err := process.PidExistsWithContext(ctx, int32(pid))
 		complete = complete && err == nil && there
 	}
 	if !complete {
-		s.pids, err = s.parts.Pids()
+		s.pids, err = s.processSet.Pids()
 	}
 	return err
 }
 
-// Metrics fetches and parses a region's /metrics.
-func Metrics(c *client.Client) (scrape.Metrics, error) {
+// ScrapeMetrics fetches and parses a region's /metrics.
+func ScrapeMetrics(c *client.Client) (scrape.Metrics, error) {
 	var body bytes.Buffer
 	response, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
 	if err != nil {
@@ -162,27 +162,27 @@ func Metrics(c *client.Client) (scrape.Metrics, error) {
 
 // scrapeRegion adds the named region's metrics to the sample.
 func (one *sample) scrapeRegion(name string, c *client.Client) error {
-	metrics, err := Metrics(c)
+	metrics, err := ScrapeMetrics(c)
 	if err != nil {
 		return err
 	}
-	one.values[keyOf(events, name)] = metrics.Sum("pangea_committed_events_total", nil)
-	one.values[keyOf(entries, name)] = metrics.Sum("pangea_shipper_entries_total", nil)
-	one.values[keyOf(stream, name)] = metrics.Sum("pangea_shipper_published_bytes_total", nil)
+	one.values[seriesKeyOf(metricEventsCommitted, name)] = metrics.Sum("pangea_committed_events_total", nil)
+	one.values[seriesKeyOf(metricEntriesPublished, name)] = metrics.Sum("pangea_shipper_entries_total", nil)
+	one.values[seriesKeyOf(metricStreamBytes, name)] = metrics.Sum("pangea_shipper_published_bytes_total", nil)
 	for _, m := range metrics["pangea_lag_seconds"].GetMetric() {
-		behind := key{lag, linkID{origin(m), name}}
+		behind := seriesKey{metricLagSeconds, linkID{originRegionLabel(m), name}}
 		one.values[behind] = max(one.values[behind], m.GetGauge().GetValue())
 	}
 	for _, m := range metrics["pangea_visibility_lag_seconds"].GetMetric() {
 		var h scrape.Histogram
 		h.Add(m.GetHistogram())
-		one.applied[linkID{origin(m), name}] = h
+		one.applyLagByLink[linkID{originRegionLabel(m), name}] = h
 	}
 	return nil
 }
 
-// origin returns the region in the label "origin" of m, without the epoch.
-func origin(m *dto.Metric) string {
+// originRegionLabel returns the region in the label "origin" of m, without the epoch.
+func originRegionLabel(m *dto.Metric) string {
 	o, err := crdt.ParseOrigin(scrape.Label(m, "origin"))
 	if err != nil {
 		return ""

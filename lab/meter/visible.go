@@ -20,12 +20,12 @@ const visibilityTimeout = 20 * time.Second
 
 // visibilityProber measures visibility lag by writing to one region and reading the write from each peer.
 type visibilityProber struct {
-	world   *topology.Topology
-	origin  string
-	prefix  string // key prefix of the probe counters
-	http    *http.Client
-	results *probeResults
-	count   atomic.Uint64
+	world      *topology.Topology
+	origin     string
+	keyPrefix  string // key prefix of the probe counters
+	http       *http.Client
+	results    *probeResults
+	probeCount atomic.Uint64
 }
 
 func newVisibilityProber(world *topology.Topology, origin string, t *probeResults) *visibilityProber {
@@ -33,8 +33,8 @@ func newVisibilityProber(world *topology.Topology, origin string, t *probeResult
 	via.Timeout = visibilityTimeout + time.Second
 	return &visibilityProber{
 		world: world, origin: origin, results: t,
-		prefix: fmt.Sprintf("meter-%s-%x", origin, time.Now().UnixMilli()),
-		http:   via,
+		keyPrefix: fmt.Sprintf("meter-%s-%x", origin, time.Now().UnixMilli()),
+		http:      via,
 	}
 }
 
@@ -44,7 +44,7 @@ const maxProbeKeys = 1000
 // probe increments a counter and records how long each peer takes to show the write. It records nothing if the write
 // fails.
 func (w *visibilityProber) probe(ctx context.Context) {
-	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%maxProbeKeys)
+	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.keyPrefix, w.probeCount.Add(1)%maxProbeKeys)
 	response, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
 	if err != nil {
 		return

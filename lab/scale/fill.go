@@ -33,7 +33,7 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 	if err := filling.Wait(); err != nil {
 		return err
 	}
-	_, err := meter.Drain(ctx, w.Regions) // no timeout: replicating millions of rows is slow
+	_, err := meter.AwaitReplication(ctx, w.Regions) // no timeout: replicating millions of rows is slow
 	return err
 }
 

@@ -47,7 +47,7 @@ func writePosition(a request.Response, region string) crdt.Vector {
 // until the region has stored either.
 func (p regionClients) storesFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
-		stored, err := meter.Stored(p.observer)
+		stored, err := meter.StoredVector(p.observer)
 		has, hasOther := stored.Covers(one), stored.Covers(other)
 		first = has && !hasOther
 		return has || hasOther, err
