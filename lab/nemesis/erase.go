@@ -27,12 +27,12 @@ const cleanupTimeout = 2 * time.Minute
 // erasureLoad writes and erases the data of test persons during a run.
 type erasureLoad struct {
 	*people.People
-	plan    plan
-	out     io.Writer
-	begun   time.Time
-	names   []string
-	regions []*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
-	orders  []*people.Order  // the acknowledged erasure of each person, or nil
+	plan        faultPlan
+	out         io.Writer
+	startedAt   time.Time
+	regionNames []string
+	regions     []*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
+	erasures    []*people.Order  // the acknowledged erasure of each person, or nil
 }
 
 // neverErased reports whether person is in the control group, whose data must remain.
@@ -40,22 +40,22 @@ func neverErased(person int) bool { return person%3 == 0 }
 
 // runWithErasures writes and erases test persons while the callback play injects the faults, and then checks what
 // remains of their data.
-func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p plan, play func() error) error {
-	if p.load.erasing.people == 0 {
+func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p faultPlan, play func() error) error {
+	if p.load.erasures.personCount == 0 {
 		return play()
 	}
-	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), begun: time.Now(), orders: make([]*people.Order, p.load.erasing.people)}
+	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Order, p.load.erasures.personCount)}
 	for _, r := range gen.RegionEndpoints(w.Topology) {
 		c, err := r.Client(clientTimeout)
 		if err != nil {
 			return err
 		}
 		defer c.Close()
-		t.names, t.regions = append(t.names, r.Name), append(t.regions, c)
+		t.regionNames, t.regions = append(t.regionNames, r.Name), append(t.regions, c)
 	}
 	living, stop := context.WithCancel(ctx)
 	var workers sync.WaitGroup
-	for person := range t.orders {
+	for person := range t.erasures {
 		workers.Go(func() { t.writeAndErase(living, person) })
 	}
 	err := play()
@@ -64,48 +64,48 @@ func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p pl
 	if err != nil {
 		return err
 	}
-	return o.recordIfBroken(o.checkErasures(ctx, w, t))
+	return o.recordIfViolation(o.checkErasures(ctx, w, t))
 }
 
 func (t *erasureLoad) logf(format string, args ...any) {
-	fmt.Fprintf(t.out, "%.1fs  %s\n", time.Since(t.begun).Seconds(), fmt.Sprintf(format, args...))
+	fmt.Fprintf(t.out, "%.1fs  %s\n", time.Since(t.startedAt).Seconds(), fmt.Sprintf(format, args...))
 }
 
 // writeAndErase writes the data of person at a random time. Later it requests the erasure from random regions until one
 // accepts it.
 func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
-	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.period)
+	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasures.activePeriod)
 	written := over * r.Float64() * r.Float64()
 	ordered := written + (over-written)*r.Float64()*r.Float64()
 	if chaos.Sleep(ctx, time.Duration(written)) != nil {
 		return
 	}
-	ack := t.plan.load.ack
+	ack := t.plan.load.ackMode
 	if neverErased(person) && !t.plan.load.singleRegion {
 		ack = "peer"
 	}
 	err := t.Write(person, t.regions, ack)
 	t.logf("person %d is written, wholly: %v", person, err == nil)
-	for wait := time.Duration(ordered) - time.Since(t.begun); !neverErased(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
+	for wait := time.Duration(ordered) - time.Since(t.startedAt); !neverErased(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
 		at := r.IntN(len(t.regions))
 		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
-			t.logf("%s takes the erasure %s of person %d", t.names[at], order.ID, person)
-			t.orders[person] = order
-			t.writeLate(order)
+			t.logf("%s takes the erasure %s of person %d", t.regionNames[at], order.ID, person)
+			t.erasures[person] = order
+			t.writeAfterErasure(order)
 			return
 		}
 	}
 }
 
-// writeLate writes more data of an erased person to the regions that have not received the erasure yet. The erasure
+// writeAfterErasure writes more data of an erased person to the regions that have not received the erasure yet. The erasure
 // must remove that data too. Regions that the plan may restore from a backup are skipped: such a region may have lost
 // the erasure, and its writes would then rightly survive as new data.
-func (t *erasureLoad) writeLate(order *people.Order) {
+func (t *erasureLoad) writeAfterErasure(order *people.Order) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
 		writing.Go(func() {
-			if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayGetOldDisks(t.names[i]) {
-				t.logf("%s takes %d late writes of person %d", t.names[i], t.WriteLate(order.Person, c), order.Person)
+			if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(t.regionNames[i]) {
+				t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteLate(order.Person, c), order.Person)
 			}
 		})
 	}
@@ -114,9 +114,9 @@ func (t *erasureLoad) writeLate(order *people.Order) {
 
 // checkErasures waits for each erasure to finish, and then immediately searches the regions for leftover data of that
 // person.
-func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
+func (o *runResult) checkErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
 	regions := slices.Collect(maps.Values(w.Regions))
-	orders, err := o.survivingOrders(ctx, w, t)
+	orders, err := o.survivingErasures(ctx, w, t)
 	if err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *era
 		t.logf("the erasures of persons %v are done", persons)
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
-		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayGetOldDisks(region) })
+		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayRollBackDisks(region) })
 		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.ForPersons(erased))}.Check())
 	})
 	if errors.Is(err, people.ErrOverdue) {
@@ -134,16 +134,16 @@ func (o *outcome) checkErasures(ctx context.Context, w *experiment.World, t *era
 	if err != nil {
 		return err
 	}
-	return o.checkFinalTraces(ctx, w, t, erased)
+	return o.checkRemainingData(ctx, w, t, erased)
 }
 
-// survivingOrders returns the acknowledged erasures that still exist after the faults. A missing erasure is a
+// survivingErasures returns the acknowledged erasures that still exist after the faults. A missing erasure is a
 // violation, unless it was requested with X-Ack: local and the plan makes a region lose its disks.
-func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
+func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
-	for _, order := range t.orders {
+	for _, order := range t.erasures {
 		if order == nil {
 			continue
 		}
@@ -151,16 +151,16 @@ func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *e
 		switch {
 		case !errors.Is(err, people.ErrUnknownErasure):
 			orders = append(orders, order)
-		case t.plan.load.ack != "local" || len(t.plan.regionsLosingDisks()) == 0:
+		case t.plan.load.ackMode != "local" || len(t.plan.regionsLosingDisks()) == 0:
 			return nil, audit.Erasure{LostID: order.ID}.Check()
 		}
 	}
 	return orders, nil
 }
 
-// checkFinalTraces waits until restored regions have deleted the erased persons again, and checks that the data of all
+// checkRemainingData waits until restored regions have deleted the erased persons again, and checks that the data of all
 // other persons is intact.
-func (o *outcome) checkFinalTraces(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
+func (o *runResult) checkRemainingData(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
 	var traces people.Traces
 	var left []string
 	err := experiment.PollUntil(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
@@ -172,7 +172,7 @@ func (o *outcome) checkFinalTraces(ctx context.Context, w *experiment.World, t *
 		return err
 	}
 	var others []int
-	for person := range t.orders {
+	for person := range t.erasures {
 		if neverErased(person) && !t.plan.load.singleRegion { // without a peer, a restore may lose any write
 			others = append(others, person)
 		}
@@ -181,6 +181,6 @@ func (o *outcome) checkFinalTraces(ctx context.Context, w *experiment.World, t *
 	if err := (audit.Erasure{Traces: left, Missing: missing}).Check(); err != nil {
 		return err
 	}
-	o.erased = len(erased)
+	o.erasedPersons = len(erased)
 	return nil
 }

@@ -9,22 +9,22 @@ import (
 
 // lastingFaults lists the faults that persist for a while, such as partitions, and may mislead a region about the state
 // of its peers. Each function adds a fault of about the duration d to the plan, and returns its end time.
-var lastingFaults = []func(g *generator, d time.Duration) time.Duration{
+var lastingFaults = []func(g *planGenerator, d time.Duration) time.Duration{
 	cutLink, cutLink, slowLink, stallCommits, stallCommits, pauseProcess, fillDisk,
 }
 
 // suddenFaults are injected while lastingFaults are active. Each function returns the end time of its fault.
-var suddenFaults = []func(g *generator) time.Duration{
-	restart, restart, restartDatabase, loseDisks, loseDisks, loseDisks, skewClock, flapLink, restartRouter,
+var suddenFaults = []func(g *planGenerator) time.Duration{
+	restartRegion, restartRegion, restartDatabase, loseDisks, loseDisks, loseDisks, skewClock, flapLink, restartRouter,
 }
 
 var partitionModes = []string{"refuse", "blackhole"} // the ways in which a link can fail
 
 // cutLink partitions two regions in one or both directions, or one region from all others.
-func cutLink(g *generator, d time.Duration) time.Duration {
-	mode := pick(g, partitionModes)
-	i := g.Perm(len(g.linked))
-	a, b := g.linked[i[0]], g.linked[i[1]]
+func cutLink(g *planGenerator, d time.Duration) time.Duration {
+	mode := pickRandom(g, partitionModes)
+	i := g.Perm(len(g.linkEndpoints))
+	a, b := g.linkEndpoints[i[0]], g.linkEndpoints[i[1]]
 	switch g.IntN(3) {
 	case 0:
 		g.addStep(0, "partition %s -mode %s", a, mode)
@@ -36,13 +36,13 @@ func cutLink(g *generator, d time.Duration) time.Duration {
 		g.addStep(0, "partition %s %s -mode %s", a, b, mode)
 		g.addStep(d, "heal %s %s", a, b)
 	}
-	return g.now + d
+	return g.planTime + d
 }
 
 // flapLink cuts and heals a link repeatedly, so that connections break at arbitrary bytes.
-func flapLink(g *generator) time.Duration {
-	i := g.Perm(len(g.linked))
-	a, b := g.linked[i[0]], g.linked[i[1]]
+func flapLink(g *planGenerator) time.Duration {
+	i := g.Perm(len(g.linkEndpoints))
+	a, b := g.linkEndpoints[i[0]], g.linkEndpoints[i[1]]
 	at := time.Duration(0)
 	for range 2 + g.IntN(5) {
 		g.addStep(at, "partition %s %s", a, b)
@@ -50,76 +50,76 @@ func flapLink(g *generator) time.Duration {
 		g.addStep(at, "heal %s %s", a, b)
 		at += g.randomDuration(50*time.Millisecond, 800*time.Millisecond)
 	}
-	return g.now + at
+	return g.planTime + at
 }
 
-func slowLink(g *generator, d time.Duration) time.Duration {
-	i := g.Perm(len(g.linked))
-	a, b := g.linked[i[0]], g.linked[i[1]]
+func slowLink(g *planGenerator, d time.Duration) time.Duration {
+	i := g.Perm(len(g.linkEndpoints))
+	a, b := g.linkEndpoints[i[0]], g.linkEndpoints[i[1]]
 	if g.IntN(2) == 0 {
 		g.addStep(0, "latency %s %s %dms", a, b, 200+g.IntN(1500))
 	} else {
 		g.addStep(0, "bandwidth %s %s %dKB/s", a, b, 4+g.IntN(60))
 	}
 	g.addStep(d, "heal %s %s", a, b)
-	return g.now + d
+	return g.planTime + d
 }
 
 // stallCommits delays the commits of a region's database, or their acknowledgements.
-func stallCommits(g *generator, d time.Duration) time.Duration {
-	region := g.reservePart("", g.regions...)
+func stallCommits(g *planGenerator, d time.Duration) time.Duration {
+	region := g.reserveFaultTarget("", g.regions...)
 	if region == "" {
-		return g.now
+		return g.planTime
 	}
-	g.addStep(0, "stall %s -mode %s", region, pick(g, []string{"write", "write", "answer", "slow"}))
+	g.addStep(0, "stall %s -mode %s", region, pickRandom(g, []string{"write", "write", "answer", "slow"}))
 	g.addStep(d, "heal %s", region)
-	return g.now + d
+	return g.planTime + d
 }
 
 // fillDisk uses up the disk space of a region's database.
-func fillDisk(g *generator, d time.Duration) time.Duration {
-	region := g.reservePart("", g.regions...)
+func fillDisk(g *planGenerator, d time.Duration) time.Duration {
+	region := g.reserveFaultTarget("", g.regions...)
 	if region == "" {
-		return g.now
+		return g.planTime
 	}
 	g.addStep(0, "fill %s", region)
 	g.addStep(d, "heal %s", region)
 	g.addStep(d, "start %s -now", region) // restart the region, because Postgres exits when it has no space for its WAL
-	return g.now + d
+	return g.planTime + d
 }
 
 // pauseProcess suspends the process of a region or of its database.
-func pauseProcess(g *generator, d time.Duration) time.Duration {
-	part := g.reservePart(pick(g, []string{"region-", "postgres-"}), g.regions...)
+func pauseProcess(g *planGenerator, d time.Duration) time.Duration {
+	part := g.reserveFaultTarget(pickRandom(g, []string{"region-", "postgres-"}), g.regions...)
 	if part == "" {
-		return g.now
+		return g.planTime
 	}
 	g.addStep(0, "pause %s", part)
 	g.addStep(d, "resume %s -now", part)
-	return g.now + d
+	return g.planTime + d
 }
 
-func restart(g *generator) time.Duration { return g.kill("region-") }
+func restartRegion(g *planGenerator) time.Duration { return g.killAndRestart("region-") }
 
-func restartDatabase(g *generator) time.Duration { return g.kill("postgres-") }
+func restartDatabase(g *planGenerator) time.Duration { return g.killAndRestart("postgres-") }
 
-func restartRouter(g *generator) time.Duration { return g.kill("router-") }
+func restartRouter(g *planGenerator) time.Duration { return g.killAndRestart("router-") }
 
-func (g *generator) kill(kind string) time.Duration {
-	part := g.reservePart(kind, g.regions...)
+func (g *planGenerator) killAndRestart(kind string) time.Duration {
+	part := g.reserveFaultTarget(kind, g.regions...)
 	if part == "" {
-		return g.now
+		return g.planTime
 	}
 	away := g.randomDuration(0, 3*time.Second)
 	g.addStep(0, "kill %s", part)
 	g.addStep(away, "start %s -now", part)
-	return g.now + away
+	return g.planTime + away
 }
 
 // loseDisks destroys, restores or corrupts the disks of the victim region.
-func loseDisks(g *generator) time.Duration {
-	if g.reservePart("", g.victim) == "" {
-		return g.now
+func loseDisks(g *planGenerator) time.Duration {
+	if g.reserveFaultTarget("", g.victimRegion) == "" {
+		return g.planTime
 	}
 	how := []string{
 		"restore %s", "restore %s", "restore %s", "restore %s -machine", "restore %s -machine", "restore %s -machine",
@@ -127,56 +127,56 @@ func loseDisks(g *generator) time.Duration {
 	}
 	away := time.Duration(0)
 	if g.IntN(3) > 0 {
-		g.addStep(0, pick(g, how), g.victim)
+		g.addStep(0, pickRandom(g, how), g.victimRegion)
 	} else {
 		away = g.randomDuration(0, 2*time.Second)
-		g.addStep(0, "destroy %s", g.victim)
-		g.addStep(away, "start %s -now", g.victim)
+		g.addStep(0, "destroy %s", g.victimRegion)
+		g.addStep(away, "start %s -now", g.victimRegion)
 	}
 	if g.IntN(2) == 0 {
 		return g.interruptRecovery(away)
 	}
-	return g.now + away
+	return g.planTime + away
 }
 
 // interruptRecovery injects more faults while the victim region recovers.
-func (g *generator) interruptRecovery(after time.Duration) time.Duration {
-	g.addStep(after, "await %s %s -within 3s", g.victim, pick(g, []string{"joins", "salvages", "behind", "unready"}))
-	other := g.reservePart("", g.regions...)
-	other = cmp.Or(other, g.victim)
+func (g *planGenerator) interruptRecovery(after time.Duration) time.Duration {
+	g.addStep(after, "await %s %s -within 3s", g.victimRegion, pickRandom(g, []string{"joins", "salvages", "behind", "unready"}))
+	other := g.reserveFaultTarget("", g.regions...)
+	other = cmp.Or(other, g.victimRegion)
 	for range 1 + g.IntN(2) {
-		g.addStep(after, "%s", pick(g, []string{
+		g.addStep(after, "%s", pickRandom(g, []string{
 			"kill region-" + other, "kill postgres-" + other, "stall " + other + " -mode write", "stall " + other + " -mode answer",
-			"partition " + other, "partition " + other + " -mode blackhole", "destroy " + g.victim,
+			"partition " + other, "partition " + other + " -mode blackhole", "destroy " + g.victimRegion,
 		}))
 	}
 	after += g.faultDuration() / 2
 	g.addStep(after, "heal %s", other)
 	g.addStep(after, "start %s -now", other)
-	g.addStep(after, "start %s -now", g.victim)
-	return g.now + after
+	g.addStep(after, "start %s -now", g.victimRegion)
+	return g.planTime + after
 }
 
-// upgrade adds plan steps that switch a random region to another build of the program, and later switch it back.
-func upgrade(g *generator) time.Duration {
-	region := g.reservePart("", g.regions...)
+// swapBuild adds plan steps that switch a random region to another build of the program, and later switch it back.
+func swapBuild(g *planGenerator) time.Duration {
+	region := g.reserveFaultTarget("", g.regions...)
 	if region == "" {
-		return g.now
+		return g.planTime
 	}
 	d := g.faultDuration()
-	g.addStep(0, "swap %s %s", region, g.otherBuild)
+	g.addStep(0, "swap %s %s", region, g.otherBuildPath)
 	g.addStep(d, "swap %s", region)
-	return g.now + d
+	return g.planTime + d
 }
 
 // disableWitness adds plan steps that temporarily partition, pause or kill the witness, the tie-breaking voter of a
 // two-region cluster.
-func disableWitness(g *generator) {
+func disableWitness(g *planGenerator) {
 	after := g.randomDuration(0, 4*time.Second)
 	end := after + g.faultDuration()
 	switch g.IntN(3) {
 	case 0:
-		g.addStep(after, "partition %s -mode %s", region.Witness, pick(g, partitionModes))
+		g.addStep(after, "partition %s -mode %s", region.Witness, pickRandom(g, partitionModes))
 		g.addStep(end, "heal %s", region.Witness)
 	case 1:
 		g.addStep(after, "pause %s", region.Witness)
@@ -188,32 +188,32 @@ func disableWitness(g *generator) {
 }
 
 // skewClock sets a region's clock forward or back for a random duration.
-func skewClock(g *generator) time.Duration {
-	region, d := pick(g, g.regions), g.faultDuration()
-	by := pick(g, []time.Duration{-time.Hour, -5 * time.Second, -200 * time.Millisecond, 200 * time.Millisecond, 5 * time.Second, time.Hour})
+func skewClock(g *planGenerator) time.Duration {
+	region, d := pickRandom(g, g.regions), g.faultDuration()
+	by := pickRandom(g, []time.Duration{-time.Hour, -5 * time.Second, -200 * time.Millisecond, 200 * time.Millisecond, 5 * time.Second, time.Hour})
 	g.addStep(0, "skew %s %v", region, by)
 	g.addStep(d, "skew %s 0s", region)
-	return g.now + d
+	return g.planTime + d
 }
 
 // changeMembership removes a region from the world and adds it again, usually while another region is impaired.
-func (g *generator) changeMembership() {
-	begun, d := g.now, g.randomDuration(5*time.Second, 15*time.Second)
-	switch region := pick(g, g.regions); g.IntN(4) {
+func (g *planGenerator) changeMembership() {
+	begun, d := g.planTime, g.randomDuration(5*time.Second, 15*time.Second)
+	switch region := pickRandom(g, g.regions); g.IntN(4) {
 	case 0, 1:
 		g.addStep(0, "world remove %s", region)
 		g.addStep(d, "world add %s", region)
 	case 2:
-		g.addStep(0, "world replace %s", g.victim)
+		g.addStep(0, "world replace %s", g.victimRegion)
 	default:
-		g.addStep(0, "destroy %s", g.victim)
-		g.addStep(d/3, "world recover %s", g.victim)
-		g.addStep(d, "world add %s", g.victim)
+		g.addStep(0, "destroy %s", g.victimRegion)
+		g.addStep(d/3, "world recover %s", g.victimRegion)
+		g.addStep(d, "world add %s", g.victimRegion)
 	}
-	g.busy = map[string]bool{g.victim: true}
-	if other := g.reservePart("", g.regions...); other != "" && g.IntN(4) > 0 {
-		g.now += g.randomDuration(0, d)
+	g.faultedRegions = map[string]bool{g.victimRegion: true}
+	if other := g.reserveFaultTarget("", g.regions...); other != "" && g.IntN(4) > 0 {
+		g.planTime += g.randomDuration(0, d)
 		d = max(d, g.impairPeer(other, g.faultDuration())-begun)
 	}
-	g.now = begun + d
+	g.planTime = begun + d
 }

@@ -15,18 +15,18 @@ import (
 //   - Two in five check garbage collection while a region is down. Half of these also pin keys to one region.
 //
 // Plans with an older build or a skewed clock get neither variant, because garbage collection then has no time bound.
-func planForSeed(seed uint64, world *topology.Topology, other string) plan {
+func planForSeed(seed uint64, world *topology.Topology, other string) faultPlan {
 	if seed%5 == 0 && other == "" {
 		return generateSingleRegion(seed, world.RegionNames()[0])
 	}
-	p := generate(seed, world, other)
-	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.hasVerb("skew") {
-		return p.withAbsence(world.RegionNames(), seed%5 == 2)
+	p := generatePlan(seed, world, other)
+	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.hasCommand("skew") {
+		return p.withFinalOutage(world.RegionNames(), seed%5 == 2)
 	}
 	return p
 }
 
-// generate derives a fault plan for the topology world from a random seed. The faults overlap on purpose, because
+// generatePlan derives a fault plan for the topology world from a random seed. The faults overlap on purpose, because
 // single faults at random times find nothing. Past bugs needed a region that lost its disks or was restored while its
 // peers were committing, recovering or cut off. Each round therefore starts lasting faults, such as a stalled commit,
 // and injects sudden faults during them.
@@ -34,86 +34,86 @@ func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 // Only one region, the victim, ever loses its disks, so no write with X-Ack: peer may be lost.
 //
 // The parameter other is the path of another build to which regions are temporarily switched, or "".
-func generate(seed uint64, world *topology.Topology, other string) plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linked: world.LinkEndpointNames(), otherBuild: other, busy: map[string]bool{}}
-	g.victim = pick(g, g.regions)
-	p := plan{
+func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan {
+	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linkEndpoints: world.LinkEndpointNames(), otherBuildPath: other, faultedRegions: map[string]bool{}}
+	g.victimRegion = pickRandom(g, g.regions)
+	p := faultPlan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),
-		load:  load{seed: seed, rate: float64(pick(g, []int{40, 100, 200})), keys: uint64(pick(g, []int{3, 12, 60})), mix: defaultMix(), ack: pick(g, []string{"peer", "peer", "local"})},
+		load:  loadConfig{seed: seed, rate: float64(pickRandom(g, []int{40, 100, 200})), keysPerClass: uint64(pickRandom(g, []int{3, 12, 60})), classMix: defaultMix(), ackMode: pickRandom(g, []string{"peer", "peer", "local"})},
 	}
 	if other != "" {
 		p.title += " -other " + other
 	}
 	for range 2 + g.IntN(2) {
 		if other != "" {
-			upgrade(g)
+			swapBuild(g)
 		}
 		if world.Witness != nil && g.IntN(2) == 0 {
 			disableWitness(g)
 		}
-		acts := []func(*generator){(*generator).targetedRound, (*generator).targetedRound, (*generator).randomRound, (*generator).changeMembership}
+		acts := []func(*planGenerator){(*planGenerator).addTargetedFaults, (*planGenerator).addTargetedFaults, (*planGenerator).addRandomFaults, (*planGenerator).changeMembership}
 		if len(g.regions) < 3 {
 			acts = acts[:3] // no membership changes: a single remaining region cannot survive the loss of its disks
 		}
-		pick(g, acts)(g)
+		pickRandom(g, acts)(g)
 	}
 	p.steps = g.steps
 	p.sort()
-	p.load.atomic = 25
+	p.load.atomicBatchPercent = 25
 	if other == "" { // an older build supports neither stocks (bounded counters) nor the change feed
-		p.load.buyers, p.load.watchers = 2, 4
+		p.load.buyersPerRegion, p.load.feedWatcherCount = 2, 4
 	}
 	// Enable deletions only if no fault can legitimately resurrect a record. A restored region may write to a deleted
 	// record whose tombstone its peers have already garbage-collected. That can happen if its clock is behind, or if it
 	// does not detect the restore.
-	if (!p.hasVerb("skew") || len(p.regionsLosingDisks()) == 0) && !p.mayHideRestore(g.regions) {
-		p.load.deletions, p.load.expiries, p.load.wide = 20, 20, pick(g, []int{0, 3000})
+	if (!p.hasCommand("skew") || len(p.regionsLosingDisks()) == 0) && !p.restoreMayGoUndetected(g.regions) {
+		p.load.deletionPercent, p.load.expiryPercent, p.load.maxPrefsFields = 20, 20, pickRandom(g, []int{0, 3000})
 	}
 	return p
 }
 
-type generator struct {
+type planGenerator struct {
 	*rand.Rand
-	regions    []string
-	linked     []string // nodes whose links can fail: the regions, and the witness (tie-breaking voter) if there is one
-	otherBuild string   // the path of another build of the region program, or ""
-	victim     string   // the only region whose disks may be lost
-	now        time.Duration
-	busy       map[string]bool // the regions that the current round already kills, pauses or replaces
-	steps      []step
+	regions        []string
+	linkEndpoints  []string // nodes whose links can fail: the regions, and the witness (tie-breaking voter) if there is one
+	otherBuildPath string   // the path of another build of the region program, or ""
+	victimRegion   string   // the only region whose disks may be lost
+	planTime       time.Duration
+	faultedRegions map[string]bool // the regions that the current round already kills, pauses or replaces
+	steps          []planStep
 }
 
-// targetedRound adds faults that keep most peers from receiving or storing the victim region's writes, each for a
+// addTargetedFaults adds faults that keep most peers from receiving or storing the victim region's writes, each for a
 // random duration. During those faults the victim loses its disks, restarts, or has its clock skewed.
-func (g *generator) targetedRound() {
-	g.busy = map[string]bool{g.victim: true}
-	begun := g.now
+func (g *planGenerator) addTargetedFaults() {
+	g.faultedRegions = map[string]bool{g.victimRegion: true}
+	begun := g.planTime
 	if g.IntN(3) > 0 {
-		g.addStep(g.randomDuration(0, time.Second), "save %s", g.victim)
+		g.addStep(g.randomDuration(0, time.Second), "save %s", g.victimRegion)
 	}
 	end := begun
 	for _, other := range g.regions {
-		if other != g.victim && g.IntN(5) > 0 {
-			g.now = begun + g.randomDuration(time.Second, 3*time.Second)
+		if other != g.victimRegion && g.IntN(5) > 0 {
+			g.planTime = begun + g.randomDuration(time.Second, 3*time.Second)
 			end = max(end, g.impairPeer(other, g.faultDuration()))
 		}
 	}
-	g.now = begun + g.randomDuration(2*time.Second, 5*time.Second)
-	g.busy = map[string]bool{}
-	end = max(end, pick(g, []func(*generator) time.Duration{loseDisks, loseDisks, loseDisks, loseDisks, restart, skewClock})(g))
-	g.now = end + g.randomDuration(0, 3*time.Second)
+	g.planTime = begun + g.randomDuration(2*time.Second, 5*time.Second)
+	g.faultedRegions = map[string]bool{}
+	end = max(end, pickRandom(g, []func(*planGenerator) time.Duration{loseDisks, loseDisks, loseDisks, loseDisks, restartRegion, skewClock})(g))
+	g.planTime = end + g.randomDuration(0, 3*time.Second)
 }
 
 // impairPeer adds a fault that keeps region from receiving or storing the victim region's writes for the duration d. It
 // returns the fault's end time.
-func (g *generator) impairPeer(region string, d time.Duration) time.Duration {
+func (g *planGenerator) impairPeer(region string, d time.Duration) time.Duration {
 	switch g.IntN(6) {
 	case 0:
-		g.addStep(0, "partition %s>%s -mode %s", g.victim, region, pick(g, partitionModes))
-		g.addStep(d, "heal %s %s", g.victim, region)
+		g.addStep(0, "partition %s>%s -mode %s", g.victimRegion, region, pickRandom(g, partitionModes))
+		g.addStep(d, "heal %s %s", g.victimRegion, region)
 	case 1:
-		g.addStep(0, "partition %s %s -mode %s", g.victim, region, pick(g, partitionModes))
-		g.addStep(d, "heal %s %s", g.victim, region)
+		g.addStep(0, "partition %s %s -mode %s", g.victimRegion, region, pickRandom(g, partitionModes))
+		g.addStep(d, "heal %s %s", g.victimRegion, region)
 	case 2, 3:
 		g.addStep(0, "stall %s -mode write", region)
 		g.addStep(d, "heal %s", region)
@@ -121,56 +121,56 @@ func (g *generator) impairPeer(region string, d time.Duration) time.Duration {
 		g.addStep(0, "stall %s -mode answer", region)
 		g.addStep(d, "heal %s", region)
 	default:
-		part := pick(g, []string{"region-", "postgres-"}) + region
-		g.addStep(0, "%s %s", pick(g, []string{"kill", "pause"}), part)
+		part := pickRandom(g, []string{"region-", "postgres-"}) + region
+		g.addStep(0, "%s %s", pickRandom(g, []string{"kill", "pause"}), part)
 		g.addStep(d, "start %s -now", part)
 	}
-	return g.now + d
+	return g.planTime + d
 }
 
-// randomRound starts one to three lasting faults in any regions, and injects sudden faults during them.
-func (g *generator) randomRound() {
-	g.busy = map[string]bool{}
-	begun, end := g.now, g.now
+// addRandomFaults starts one to three lasting faults in any regions, and injects sudden faults during them.
+func (g *planGenerator) addRandomFaults() {
+	g.faultedRegions = map[string]bool{}
+	begun, end := g.planTime, g.planTime
 	for range 1 + g.IntN(3) {
-		g.now = begun + g.randomDuration(0, 1500*time.Millisecond)
-		window := pick(g, lastingFaults)
+		g.planTime = begun + g.randomDuration(0, 1500*time.Millisecond)
+		window := pickRandom(g, lastingFaults)
 		end = max(end, window(g, g.faultDuration()))
 	}
 	for range 1 + g.IntN(2) {
-		g.now = begun + g.randomDuration(300*time.Millisecond, 4*time.Second)
-		strike := pick(g, suddenFaults)
+		g.planTime = begun + g.randomDuration(300*time.Millisecond, 4*time.Second)
+		strike := pickRandom(g, suddenFaults)
 		end = max(end, strike(g))
 	}
 	// The next round may begin before this one has ended.
-	g.now = begun + time.Duration(float64(end-begun)*(0.6+0.6*g.Float64()))
+	g.planTime = begun + time.Duration(float64(end-begun)*(0.6+0.6*g.Float64()))
 }
 
 // faultDuration returns a random, log-uniform duration from 0.3 s to 12 s. The upper limit exceeds the time for which a
 // region waits for an unreachable peer.
-func (g *generator) faultDuration() time.Duration {
+func (g *planGenerator) faultDuration() time.Duration {
 	const least, most = 0.3, 12.0
 	return time.Duration(least * math.Pow(most/least, g.Float64()) * float64(time.Second))
 }
 
-func (g *generator) randomDuration(low, high time.Duration) time.Duration {
+func (g *planGenerator) randomDuration(low, high time.Duration) time.Duration {
 	return low + time.Duration(g.Int64N(int64(high-low)))
 }
 
-func (g *generator) addStep(after time.Duration, format string, words ...any) {
-	g.steps = append(g.steps, step{(g.now + after).Round(10 * time.Millisecond), fmt.Sprintf(format, words...)})
+func (g *planGenerator) addStep(after time.Duration, format string, words ...any) {
+	g.steps = append(g.steps, planStep{(g.planTime + after).Round(10 * time.Millisecond), fmt.Sprintf(format, words...)})
 }
 
-// reservePart picks one of regions that has no fault in this round yet, and marks it as having one. It returns prefix
+// reserveFaultTarget picks one of regions that has no fault in this round yet, and marks it as having one. It returns prefix
 // followed by the region's name, such as "postgres-eu", or "" if every region already has a fault.
-func (g *generator) reservePart(prefix string, regions ...string) string {
+func (g *planGenerator) reserveFaultTarget(prefix string, regions ...string) string {
 	for _, i := range g.Perm(len(regions)) {
-		if part := prefix + regions[i]; !g.busy[regions[i]] {
-			g.busy[regions[i]] = true
+		if part := prefix + regions[i]; !g.faultedRegions[regions[i]] {
+			g.faultedRegions[regions[i]] = true
 			return part
 		}
 	}
 	return ""
 }
 
-func pick[T any](g *generator, from []T) T { return from[g.IntN(len(from))] }
+func pickRandom[T any](g *planGenerator, from []T) T { return from[g.IntN(len(from))] }

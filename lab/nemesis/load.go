@@ -15,89 +15,89 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// load configures the client traffic of a run. In a plan file it is written as flags on the line that starts with
+// loadConfig configures the client traffic of a run. In a plan file it is written as flags on the line that starts with
 // "load".
-type load struct {
-	seed uint64
-	rate float64 // operations per second, half through the routers and half directly to the regions
-	keys uint64  // keys per class; few, so that regions write the same keys concurrently
-	mix  string
-	ack  string // the X-Ack header of writes
+type loadConfig struct {
+	seed         uint64
+	rate         float64 // operations per second, half through the routers and half directly to the regions
+	keysPerClass uint64  // keys per class; few, so that regions write the same keys concurrently
+	classMix     string
+	ackMode      string // the X-Ack header of writes
 
-	deletions, expiries, wide, atomic int // values for Deletions, Expiries, MaxPrefsFields and Atomic in workload.Config
+	deletionPercent, expiryPercent, maxPrefsFields, atomicBatchPercent int // values for Deletions, Expiries, MaxPrefsFields and Atomic in workload.Config
 
-	buyers   int // the number of clients in each region that buy from the stocks (bounded counters)
-	watchers int // the number of clients that watch the change feed
-	erasing  erasureConfig
+	buyersPerRegion  int // the number of clients in each region that buy from the stocks (bounded counters)
+	feedWatcherCount int // the number of clients that watch the change feed
+	erasures         erasureConfig
 
-	singleRegion bool   // whether to run only the first region of the topology
-	pinHome      string // the only region that may store keys under pinPrefix; empty if no keys are pinned
-	absentRegion string // the region to kill after the faults, to check that garbage collection continues; may be empty
+	singleRegion     bool   // whether to run only the first region of the topology
+	pinnedKeysRegion string // the only region that may store keys under pinnedKeyPrefix; empty if no keys are pinned
+	outageRegion     string // the region to kill after the faults, to check that garbage collection continues; may be empty
 }
 
-func (l load) String() string {
+func (l loadConfig) String() string {
 	text := fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -wide %d -atomic %d -buyers %d -watchers %d",
-		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.wide, l.atomic, l.buyers, l.watchers) + l.erasing.String()
+		l.seed, l.rate, l.keysPerClass, l.classMix, l.ackMode, l.deletionPercent, l.expiryPercent, l.maxPrefsFields, l.atomicBatchPercent, l.buyersPerRegion, l.feedWatcherCount) + l.erasures.String()
 	if l.singleRegion {
 		text += " -alone"
 	}
-	if l.pinHome != "" {
-		text += " -pin " + l.pinHome
+	if l.pinnedKeysRegion != "" {
+		text += " -pin " + l.pinnedKeysRegion
 	}
-	if l.absentRegion != "" {
-		text += " -away " + l.absentRegion
+	if l.outageRegion != "" {
+		text += " -away " + l.outageRegion
 	}
 	return text
 }
 
-// world returns a copy of the topology t with the retention times, regions and pinned keys that the load requires.
-func (l load) world(t topology.Topology) *topology.Topology {
-	if e := l.erasing; e.people > 0 {
-		t.Retention.LogAge, t.Retention.IdempotencyKeyTTL = e.logAge, e.idempotency
+// adaptTopology returns a copy of the topology t with the retention times, regions and pinned keys that the load requires.
+func (l loadConfig) adaptTopology(t topology.Topology) *topology.Topology {
+	if e := l.erasures; e.personCount > 0 {
+		t.Retention.LogAge, t.Retention.IdempotencyKeyTTL = e.logRetention, e.idempotencyRetention
 	}
 	if l.singleRegion {
 		t.Regions, t.Witness, t.RTT, t.Links.Listeners, t.Handles.ShardsByHome, t.Clock.Skew, t.Pins = t.Regions[:1], nil, nil, nil, nil, nil, nil
 	}
-	if l.pinHome != "" {
-		t.Pins = region.Pins{pinPrefix: l.pinHome}
+	if l.pinnedKeysRegion != "" {
+		t.Pins = region.Pins{pinnedKeyPrefix: l.pinnedKeysRegion}
 	}
 	return &t
 }
 
 // parseLoad parses the output of loadConfig.String. Omitted flags get their defaults.
-func parseLoad(text string) (l load, err error) {
+func parseLoad(text string) (l loadConfig, err error) {
 	flags := flag.NewFlagSet("load", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	flags.Uint64Var(&l.seed, "seed", 1, "")
 	flags.Float64Var(&l.rate, "rate", 60, "")
-	flags.Uint64Var(&l.keys, "keys", 12, "")
-	flags.StringVar(&l.mix, "mix", defaultMix(), "")
-	flags.StringVar(&l.ack, "ack", "peer", "")
-	flags.IntVar(&l.deletions, "deletions", 0, "")
-	flags.IntVar(&l.expiries, "expiries", 0, "")
-	flags.IntVar(&l.wide, "wide", 0, "")
-	flags.IntVar(&l.atomic, "atomic", 0, "")
-	flags.IntVar(&l.buyers, "buyers", 0, "")
-	flags.IntVar(&l.watchers, "watchers", 0, "")
+	flags.Uint64Var(&l.keysPerClass, "keys", 12, "")
+	flags.StringVar(&l.classMix, "mix", defaultMix(), "")
+	flags.StringVar(&l.ackMode, "ack", "peer", "")
+	flags.IntVar(&l.deletionPercent, "deletions", 0, "")
+	flags.IntVar(&l.expiryPercent, "expiries", 0, "")
+	flags.IntVar(&l.maxPrefsFields, "wide", 0, "")
+	flags.IntVar(&l.atomicBatchPercent, "atomic", 0, "")
+	flags.IntVar(&l.buyersPerRegion, "buyers", 0, "")
+	flags.IntVar(&l.feedWatcherCount, "watchers", 0, "")
 	flags.BoolVar(&l.singleRegion, "alone", false, "")
-	flags.StringVar(&l.pinHome, "pin", "", "")
-	flags.StringVar(&l.absentRegion, "away", "", "")
-	l.erasing.defineFlags(flags)
+	flags.StringVar(&l.pinnedKeysRegion, "pin", "", "")
+	flags.StringVar(&l.outageRegion, "away", "", "")
+	l.erasures.defineFlags(flags)
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
 	}
-	if err == nil && (l.buyers < 0 || l.buyers > maxBuyers) {
+	if err == nil && (l.buyersPerRegion < 0 || l.buyersPerRegion > maxBuyers) {
 		err = fmt.Errorf("give 0 to %d -buyers", maxBuyers)
 	}
-	if err == nil && (l.watchers < 0 || l.watchers > maxWatchers) {
+	if err == nil && (l.feedWatcherCount < 0 || l.feedWatcherCount > maxWatchers) {
 		err = fmt.Errorf("give 0 to %d -watchers", maxWatchers)
 	}
-	if err == nil && l.pinHome != "" && l.pinHome == l.absentRegion {
+	if err == nil && l.pinnedKeysRegion != "" && l.pinnedKeysRegion == l.outageRegion {
 		err = errors.New("give different regions for -pin and -away")
 	}
 	if err == nil {
-		_, err = workload.ParseMix(l.mix)
-		err = cmp.Or(err, l.erasing.check())
+		_, err = workload.ParseMix(l.classMix)
+		err = cmp.Or(err, l.erasures.validate())
 	}
 	if err != nil {
 		return l, fmt.Errorf("load %s: %w", text, err)
@@ -130,18 +130,18 @@ const clientTimeout = 14 * time.Second
 //
 // If mixed is set, regions may run an older build. Direct loads then send no expiries or atomic batches, because that
 // build would treat them as plain writes.
-func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
-	mix, err := workload.ParseMix(l.mix)
+func (l loadConfig) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
+	mix, err := workload.ParseMix(l.classMix)
 	if err != nil {
 		return nil, err
 	}
 	routed := gen.Config{
 		Workload: workload.Config{
-			Seed: l.seed, KeysPerClass: l.keys, ZipfExponent: 1.1, Mix: mix, ReadPercent: 35, KeyPrefix: keyPrefix, DeletablePercent: l.deletions, ExpiringPercent: l.expiries,
-			MaxPrefsFields: l.wide, AtomicBatchPercent: l.atomic,
+			Seed: l.seed, KeysPerClass: l.keysPerClass, ZipfExponent: 1.1, Mix: mix, ReadPercent: 35, KeyPrefix: keyPrefix, DeletablePercent: l.deletionPercent, ExpiringPercent: l.expiryPercent,
+			MaxPrefsFields: l.maxPrefsFields, AtomicBatchPercent: l.atomicBatchPercent,
 		},
 		OpsPerSecond: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
-		Targets: gen.RouterEndpoints(world), Regions: gen.RegionEndpoints(world), OtherTargetProbability: 0.2, SendMinVersionVector: true, VaryReadRoutes: true, AckLevel: l.ack, SessionsPerTarget: 4,
+		Targets: gen.RouterEndpoints(world), Regions: gen.RegionEndpoints(world), OtherTargetProbability: 0.2, SendMinVersionVector: true, VaryReadRoutes: true, AckLevel: l.ackMode, SessionsPerTarget: 4,
 	}
 	if l.singleRegion {
 		routed.OtherTargetProbability = 0
@@ -152,7 +152,7 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 		straight.Targets, straight.Regions = []gen.Endpoint{region}, nil
 		straight.Workload.Seed, straight.OtherTargetProbability, straight.SendMinVersionVector = l.seed+uint64(i)+1, 0, false
 		straight.OpsPerSecond /= float64(len(world.Regions))
-		if !lost[region.Name] && l.erasing.people == 0 {
+		if !lost[region.Name] && l.erasures.personCount == 0 {
 			straight.RetryWindow = retryPeriod
 		}
 		if mixed {

@@ -14,50 +14,50 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// worldPrefix is the prefix of plan steps that change the membership, such as "world add eu". They mirror the
+// membershipCommandPrefix is the prefix of plan steps that change the membership, such as "world add eu". They mirror the
 // subcommands of `pangea world`.
-const worldPrefix = "world "
+const membershipCommandPrefix = "world "
 
-// placeholder returns a step without effect that has the same time as s.
-func (s step) placeholder() step {
+// asNoOp returns a step without effect that has the same time as s.
+func (s planStep) asNoOp() planStep {
 	words := strings.Fields(s.command)
-	return step{s.at, fmt.Sprintf("await %s ready -within 1ms", words[len(words)-1])}
+	return planStep{s.at, fmt.Sprintf("await %s ready -within 1ms", words[len(words)-1])}
 }
 
 // membershipChanger runs a plan's membership changes concurrently with its faults. If a fault has stopped a process
 // that a change needs, the change is retried until the process is back.
 type membershipChanger struct {
-	world *experiment.World
-	steps []step
-	done  []script.Step // the attempted changes, and whether each succeeded
+	world          *experiment.World
+	steps          []planStep
+	attemptedSteps []script.Step // the attempted changes, and whether each succeeded
 }
 
-// split separates the plan's membership changes from its faults, because package chaos/script can run only the faults.
+// splitMembershipChanges separates the plan's membership changes from its faults, because package chaos/script can run only the faults.
 // That package repairs all faults after the last step, so a no-op step is added at the time of the last membership
 // change.
-func (p plan) split() (changes []step, faults plan) {
+func (p faultPlan) splitMembershipChanges() (changes []planStep, faults faultPlan) {
 	faults = p
 	faults.steps = nil
 	for _, s := range p.steps {
-		if strings.HasPrefix(s.command, worldPrefix) {
+		if strings.HasPrefix(s.command, membershipCommandPrefix) {
 			changes = append(changes, s)
 		} else {
 			faults.steps = append(faults.steps, s)
 		}
 	}
 	if n := len(changes); n > 0 {
-		faults.steps = append(faults.steps, changes[n-1].placeholder())
+		faults.steps = append(faults.steps, changes[n-1].asNoOp())
 		faults.sort()
 	}
 	return changes, faults
 }
 
-// parseChange parses a line such as "at 3s world add eu". The boolean result reports whether the line is a membership
+// parseMembershipChange parses a line such as "at 3s world add eu". The boolean result reports whether the line is a membership
 // change, even a malformed one.
-func parseChange(line string, regions []string) (s step, is bool, err error) {
+func parseMembershipChange(line string, regions []string) (s planStep, is bool, err error) {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
-	if len(words) < 3 || words[0] != "at" || words[2]+" " != worldPrefix {
+	if len(words) < 3 || words[0] != "at" || words[2]+" " != membershipCommandPrefix {
 		return s, false, nil
 	}
 	s.command = strings.Join(words[2:], " ")
@@ -71,9 +71,9 @@ func parseChange(line string, regions []string) (s step, is bool, err error) {
 	return s, true, nil
 }
 
-// begin starts making the membership changes at their scheduled times. The returned function waits for the last change
+// start starts making the membership changes at their scheduled times. The returned function waits for the last change
 // and then heals all faults. That is necessary because a fault cannot be healed while its region is removed.
-func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
+func (m *membershipChanger) start(ctx context.Context) (end func() error) {
 	ended, begun := make(chan struct{}), time.Now()
 	go func() {
 		defer close(ended)
@@ -81,13 +81,13 @@ func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 			if chaos.Sleep(ctx, s.at-time.Since(begun)) != nil {
 				return
 			}
-			err := m.change(ctx, strings.Fields(s.command)[1:])
+			err := m.applyChange(ctx, strings.Fields(s.command)[1:])
 			if err != nil {
 				fmt.Fprintf(m.world.Out(), "left out: %s: %v\n", s.command, err)
 			} else {
 				fmt.Fprintf(m.world.Out(), "%.1fs  %s: done\n", time.Since(begun).Seconds(), s.command)
 			}
-			m.done = append(m.done, script.Step{Command: s.command, Succeeded: err == nil})
+			m.attemptedSteps = append(m.attemptedSteps, script.Step{Command: s.command, Succeeded: err == nil})
 		}
 	}()
 	return func() error {
@@ -100,8 +100,8 @@ func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 	}
 }
 
-// change performs the `pangea world` subcommand given by words.
-func (m *membershipChanger) change(ctx context.Context, words []string) error {
+// applyChange performs the `pangea world` subcommand given by words.
+func (m *membershipChanger) applyChange(ctx context.Context, words []string) error {
 	name := words[1]
 	runs := m.world.Processes.Alive("region-" + name)
 	remove := func(root string) error { return stack.RemoveRegion(root, name) }
@@ -116,9 +116,9 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	case slices.ContainsFunc(m.world.Topology.RegionNames(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
 		return errors.New("a region does not run") // a stopped region would restart without the removed region as a peer, and miss its last log entries
 	case verb == "remove":
-		return m.leave(ctx, remove, add)
+		return m.decommission(ctx, remove, add)
 	}
-	if err := m.leave(ctx, remove, add); err != nil {
+	if err := m.decommission(ctx, remove, add); err != nil {
 		return err
 	}
 	return m.applyTopology(ctx, func(root string) error {
@@ -133,9 +133,9 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	})
 }
 
-// leave removes a region gracefully. If the region exits before its peers have all of its log, the region is added
+// decommission removes a region gracefully. If the region exits before its peers have all of its log, the region is added
 // back.
-func (m *membershipChanger) leave(ctx context.Context, remove, add func(root string) error) error {
+func (m *membershipChanger) decommission(ctx context.Context, remove, add func(root string) error) error {
 	err := m.applyTopology(ctx, remove)
 	if errors.Is(err, stack.ErrDecommissionIncomplete) {
 		err = errors.Join(err, m.applyTopology(ctx, add))

@@ -91,7 +91,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if files := c.StringSlice("sum"); len(files) > 0 {
 		return printTotals(c.Root().Writer, files)
 	}
-	h := &faultSearch{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), begun: time.Now(), tally: tally{Begun: time.Now()}}
+	h := &faultSearch{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), startedAt: time.Now(), totals: searchTotals{StartedAt: time.Now()}}
 	if err := os.MkdirAll(h.dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of findings: %w", err)
 	}
@@ -103,16 +103,16 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return h.replay(ctx, c.Args().First(), c.Int("times"))
 	}
 	err := h.runSeeds(ctx)
-	return errors.Join(err, h.tally.save(context.WithoutCancel(ctx), c))
+	return errors.Join(err, h.totals.save(context.WithoutCancel(ctx), c))
 }
 
 // faultSearch holds the state of one run of `pangea nemesis`, which tries fault plans until one violates a guarantee.
 type faultSearch struct {
-	command *cli.Command
-	stack   *stack.Stack
-	dir     string // the directory for failing plans and their logs
-	begun   time.Time
-	tally   tally
+	command   *cli.Command
+	stack     *stack.Stack
+	dir       string // the directory for failing plans and their logs
+	startedAt time.Time
+	totals    searchTotals
 }
 
 func (h *faultSearch) logf(format string, args ...any) {
@@ -124,32 +124,32 @@ func (h *faultSearch) logf(format string, args ...any) {
 func (h *faultSearch) runSeeds(ctx context.Context) error {
 	seed := h.command.Uint64("seed")
 	if !h.command.IsSet("seed") {
-		seed = uint64(h.begun.UnixMilli())
+		seed = uint64(h.startedAt.UnixMilli())
 	}
-	for ; time.Since(h.begun) < h.command.Duration("duration"); seed++ {
+	for ; time.Since(h.startedAt) < h.command.Duration("duration"); seed++ {
 		p := planForSeed(seed, h.stack.Topology(), h.command.String("other"))
-		if h.erases(p) {
+		if h.shouldAddErasures(p) {
 			p = p.withErasures()
 		}
-		o, err := h.play(ctx, p, fmt.Sprintf("seed-%d", seed))
+		o, err := h.runPlan(ctx, p, fmt.Sprintf("seed-%d", seed))
 		if ctx.Err() != nil {
 			return errors.New("interrupted: nothing is known of the last world")
 		}
 		if err != nil {
 			return fmt.Errorf("seed %d: %w", seed, err)
 		}
-		h.tally.add(p, o)
+		h.totals.add(p, o)
 		h.logf("seed %d  %s", seed, o)
-		if o.brokenPromise != "" {
-			return errors.Join(h.shrink(ctx, p, o), fmt.Errorf("a promise is broken: %s", o.brokenPromise))
+		if o.violatedGuarantee != "" {
+			return errors.Join(h.shrink(ctx, p, o), fmt.Errorf("a promise is broken: %s", o.violatedGuarantee))
 		}
 	}
-	h.logf("nothing was broken in %d worlds", h.tally.Worlds)
+	h.logf("nothing was broken in %d worlds", h.totals.PlansRun)
 	return nil
 }
 
-// erases reports whether to add erasures of personal data to the plan p. The flag -erase overrides the choice by seed.
-func (h *faultSearch) erases(p plan) bool {
+// shouldAddErasures reports whether to add erasures of personal data to the plan p. The flag -erase overrides the choice by seed.
+func (h *faultSearch) shouldAddErasures(p faultPlan) bool {
 	if h.command.IsSet("erase") {
 		return h.command.Bool("erase")
 	}
@@ -162,19 +162,19 @@ func (h *faultSearch) replay(ctx context.Context, path string, times int) error 
 	if err != nil {
 		return fmt.Errorf("read the plan: %w", err)
 	}
-	p, err := parse(path, string(text), h.stack)
+	p, err := parsePlan(path, string(text), h.stack)
 	if err != nil {
 		return err
 	}
 	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)) + "-again"
 	for i := range times {
-		o, err := h.play(ctx, p, name)
+		o, err := h.runPlan(ctx, p, name)
 		if err != nil {
 			return err
 		}
 		h.logf("%d of %d  %s", i+1, times, o)
-		if o.brokenPromise != "" {
-			return errors.New("a promise is broken: " + o.brokenPromise)
+		if o.violatedGuarantee != "" {
+			return errors.New("a promise is broken: " + o.violatedGuarantee)
 		}
 	}
 	return nil

@@ -12,22 +12,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// plan is the load and the faults of one run. Its text form is a scenario of package chaos/script.
-type plan struct {
+// faultPlan is the load and the faults of one run. Its text form is a scenario of package chaos/script.
+type faultPlan struct {
 	title string
-	load  load
-	steps []step
+	load  loadConfig
+	steps []planStep
 }
 
-// step is a chaos command and the time at which it runs.
-type step struct {
+// planStep is a chaos command and the time at which it runs.
+type planStep struct {
 	at      time.Duration
 	command string
 }
 
-func (s step) String() string { return fmt.Sprintf("at %6.2fs  %s", s.at.Seconds(), s.command) }
+func (s planStep) String() string { return fmt.Sprintf("at %6.2fs  %s", s.at.Seconds(), s.command) }
 
-func (p plan) String() string {
+func (p faultPlan) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\nload %s\n", p.title, p.load)
 	for _, s := range p.steps {
@@ -37,9 +37,9 @@ func (p plan) String() string {
 }
 
 // sort orders the steps by time. At equal times, membership changes come first.
-func (p plan) sort() {
-	slices.SortStableFunc(p.steps, func(a, b step) int {
-		first := func(s step) int { return strings.Index(s.command+worldPrefix, worldPrefix) }
+func (p faultPlan) sort() {
+	slices.SortStableFunc(p.steps, func(a, b planStep) int {
+		first := func(s planStep) int { return strings.Index(s.command+membershipCommandPrefix, membershipCommandPrefix) }
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(min(first(a), 1), min(first(b), 1)))
 	})
 }
@@ -69,8 +69,8 @@ func isRepair(words []string) bool {
 // faultKind returns the category under which command is counted, such as "partition", "kill postgres" or "world add".
 func faultKind(command string) string {
 	words := strings.Fields(command)
-	if strings.HasPrefix(command, worldPrefix) {
-		return worldPrefix + words[1]
+	if strings.HasPrefix(command, membershipCommandPrefix) {
+		return membershipCommandPrefix + words[1]
 	}
 	if len(words) > 1 && (words[0] == "kill" || words[0] == "pause") {
 		if part, _, is := strings.Cut(words[1], "-"); is || part == region.Witness {
@@ -82,10 +82,10 @@ func faultKind(command string) string {
 }
 
 // regionsLosingDisks returns the regions whose disks the plan destroys or restores.
-func (p plan) regionsLosingDisks() map[string]bool {
+func (p faultPlan) regionsLosingDisks() map[string]bool {
 	regions := map[string]bool{}
 	for _, s := range p.steps {
-		words := strings.Fields(strings.TrimPrefix(s.command, worldPrefix))
+		words := strings.Fields(strings.TrimPrefix(s.command, membershipCommandPrefix))
 		if slices.Contains([]string{"destroy", "restore", "replace", "recover"}, words[0]) {
 			words = slices.DeleteFunc(words[1:], func(word string) bool { return strings.HasPrefix(word, "-") })
 			regions[words[0]] = true
@@ -94,19 +94,19 @@ func (p plan) regionsLosingDisks() map[string]bool {
 	return regions
 }
 
-// hasVerb reports whether any step begins with verb.
-func (p plan) hasVerb(verb string) bool {
-	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
+// hasCommand reports whether any step begins with verb.
+func (p faultPlan) hasCommand(verb string) bool {
+	return slices.ContainsFunc(p.steps, func(s planStep) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
-// mayHideRestore reports whether the plan restores a region's whole machine in a way that the region may not detect.
+// restoreMayGoUndetected reports whether the plan restores a region's whole machine in a way that the region may not detect.
 // Only a peer can reveal such a restore. It goes undetected if every peer stays unreachable until the region stops
 // waiting and serves alone.
-func (p plan) mayHideRestore(regions []string) bool {
-	return slices.ContainsFunc(p.steps, func(restore step) bool {
+func (p faultPlan) restoreMayGoUndetected(regions []string) bool {
+	return slices.ContainsFunc(p.steps, func(restore planStep) bool {
 		words := strings.Fields(restore.command)
 		return words[len(words)-1] == "-machine" && !slices.ContainsFunc(regions, func(peer string) bool {
-			return peer != words[1] && !slices.ContainsFunc(p.steps, func(s step) bool {
+			return peer != words[1] && !slices.ContainsFunc(p.steps, func(s planStep) bool {
 				after := s.at - restore.at
 				return after > 4*time.Second && after < 15*time.Second && isRepair(strings.Fields(s.command)) &&
 					(strings.Contains(s.command, peer) || s.command == "heal "+words[1])
@@ -120,12 +120,12 @@ func (p plan) mayHideRestore(regions []string) bool {
 //   - Clock skew counts three times, because a region's own clock and two clocks that it compares may each be wrong.
 //   - A membership change removes the bound, because peers do not wait for TTL extensions from a removed region.
 //   - An older build removes the bound, because its expiry rules differ.
-func (p plan) maxExpirySkew() (most time.Duration) {
+func (p faultPlan) maxExpirySkew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)
 		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if the last word is not a duration
 		switch {
-		case strings.HasPrefix(s.command, worldPrefix), words[0] == "swap":
+		case strings.HasPrefix(s.command, membershipCommandPrefix), words[0] == "swap":
 			return audit.AnySkew
 		case words[0] == "skew":
 			most = max(most, 3*by.Abs())

@@ -27,7 +27,7 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 		if seed%6 == 0 {
 			p = p.withErasures()
 		}
-		again, err := parse("plan", p.String(), s)
+		again, err := parsePlan("plan", p.String(), s)
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, p)
 		}
@@ -57,12 +57,12 @@ func TestParse_OfChangedRegions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := parse("plan", "at 1s world remove eu # it leaves\nat 2s world add eu", s)
+	p, err := parsePlan("plan", "at 1s world remove eu # it leaves\nat 2s world add eu", s)
 	if err != nil || len(p.steps) != 2 || p.steps[0].command != "world remove eu" {
 		t.Errorf("it reads as %v, %v", p, err)
 	}
 	for line, want := range map[string]string{"at 1s world add xx": "plan:2", "at 1s world forget eu": "one of [add", "at soon world add eu": `"soon"`} {
-		if _, err := parse("plan", "at 0s kill us\n"+line, s); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := parsePlan("plan", "at 0s kill us\n"+line, s); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want an error about %s", line, err, want)
 		}
 	}

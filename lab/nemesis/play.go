@@ -18,37 +18,37 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// outcome holds the statistics of running one fault plan, and the guarantee that was violated, if any.
-type outcome struct {
-	brokenPromise string // the violated guarantee; "" if there is none
-	detail        string // the observations that show the violation
-	folder        string // the directory with the history and logs, kept only after a violation
-	operations    int
-	erased        int // the number of persons erased without a trace
-	sales         sales
-	feedStats     feedStats
-	inconclusive  int            // the number of handles (unique names) whose linearizability check timed out
-	faults        map[string]int // the number of injected faults, by kind
-	recoveryTime  time.Duration  // the time from the last fault until all regions had converged
-	duration      time.Duration
+// runResult holds the statistics of running one fault plan, and the guarantee that was violated, if any.
+type runResult struct {
+	violatedGuarantee  string // the violated guarantee; "" if there is none
+	violationDetail    string // the observations that show the violation
+	artifactDir        string // the directory with the history and logs, kept only after a violation
+	operations         int
+	erasedPersons      int // the number of persons erased without a trace
+	sales              salesTotals
+	feedStats          feedStats
+	inconclusiveChecks int            // the number of handles (unique names) whose linearizability check timed out
+	faultCounts        map[string]int // the number of injected faults, by kind
+	recoveryTime       time.Duration  // the time from the last fault until all regions had converged
+	duration           time.Duration
 }
 
-func (o *outcome) String() string {
-	if o.brokenPromise != "" {
-		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.brokenPromise, o.detail, o.folder)
+func (o *runResult) String() string {
+	if o.violatedGuarantee != "" {
+		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.violatedGuarantee, o.violationDetail, o.artifactDir)
 	}
 	text := fmt.Sprintf("%.0f s, %d operations, converged after %.1f s", o.duration.Seconds(), o.operations, o.recoveryTime.Seconds())
-	if o.sales.Sold > 0 {
+	if o.sales.UnitsSold > 0 {
 		text += ", " + o.sales.String()
 	}
 	if o.feedStats.changes > 0 {
 		text += ", " + o.feedStats.String()
 	}
-	if o.erased > 0 {
-		text += fmt.Sprintf(", %d people erased", o.erased)
+	if o.erasedPersons > 0 {
+		text += fmt.Sprintf(", %d people erased", o.erasedPersons)
 	}
-	if o.inconclusive > 0 {
-		text += fmt.Sprintf("; %d handles are inconclusive", o.inconclusive)
+	if o.inconclusiveChecks > 0 {
+		text += fmt.Sprintf("; %d handles are inconclusive", o.inconclusiveChecks)
 	}
 	return text
 }
@@ -56,13 +56,13 @@ func (o *outcome) String() string {
 // recoveryTimeout is how long the regions may take to serve and converge after the last fault.
 const recoveryTimeout = time.Minute
 
-// play runs plan p in a fresh world. After a violation, the history and logs remain in a folder called name.
-func (h *faultSearch) play(ctx context.Context, p plan, name string) (*outcome, error) {
-	o := &outcome{folder: filepath.Join(h.dir, name)}
-	if err := errors.Join(os.RemoveAll(o.folder), os.MkdirAll(o.folder, 0o755)); err != nil {
+// runPlan runs plan p in a fresh world. After a violation, the history and logs remain in a folder called name.
+func (h *faultSearch) runPlan(ctx context.Context, p faultPlan, name string) (*runResult, error) {
+	o := &runResult{artifactDir: filepath.Join(h.dir, name)}
+	if err := errors.Join(os.RemoveAll(o.artifactDir), os.MkdirAll(o.artifactDir, 0o755)); err != nil {
 		return nil, fmt.Errorf("make the folder of a world: %w", err)
 	}
-	log, err := os.Create(filepath.Join(o.folder, "played.log"))
+	log, err := os.Create(filepath.Join(o.artifactDir, "played.log"))
 	if err != nil {
 		return nil, err
 	}
@@ -70,26 +70,26 @@ func (h *faultSearch) play(ctx context.Context, p plan, name string) (*outcome, 
 	fmt.Fprint(log, p)
 	begun := time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
-	err = lab.WithWorld(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
-		w.RegionsLosingDisks, w.ExtraExpirySkew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
-		w.HasOtherWriters = p.load.erasing.people > 0 || p.load.pinHome != "" || p.load.absentRegion != ""
+	err = lab.WithWorld(ctx, p.load.adaptTopology(*h.stack.Topology()), func(w *experiment.World) error {
+		w.RegionsLosingDisks, w.ExtraExpirySkew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.artifactDir, "history")
+		w.HasOtherWriters = p.load.erasures.personCount > 0 || p.load.pinnedKeysRegion != "" || p.load.outageRegion != ""
 		err := o.runAndCheck(ctx, w, p)
-		if o.brokenPromise != "" {
+		if o.violatedGuarantee != "" {
 			return o.saveArtifacts(h, p)
 		}
 		return err
 	})
 	o.duration = time.Since(begun)
-	if err == nil && o.brokenPromise == "" || ctx.Err() != nil {
-		err = errors.Join(err, os.RemoveAll(o.folder))
+	if err == nil && o.violatedGuarantee == "" || ctx.Err() != nil {
+		err = errors.Join(err, os.RemoveAll(o.artifactDir))
 	}
 	return o, err
 }
 
 // runAndCheck injects the plan's faults under load and runs all checkers.
-func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) error {
-	changes, faults := p.split()
-	shop, closeShop, err := openShop(w, p, o.folder)
+func (o *runResult) runAndCheck(ctx context.Context, w *experiment.World, p faultPlan) error {
+	changes, faults := p.splitMembershipChanges()
+	shop, closeShop, err := newStockWorkload(w, p, o.artifactDir)
 	if err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	}
 	scenario.ContinueOnError = true
 	m := &membershipChanger{world: w, steps: changes}
-	loads, err := p.load.clientConfigs(w.Topology, w.RegionsLosingDisks, p.hasVerb("swap"))
+	loads, err := p.load.clientConfigs(w.Topology, w.RegionsLosingDisks, p.hasCommand("swap"))
 	if err != nil {
 		return err
 	}
@@ -111,28 +111,28 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
 					_, err := result.SendLoadsDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
-					return o.recordIfBroken(err)
+					return o.recordIfViolation(err)
 				})
 			})
 		})
 	})
 	switch {
-	case o.brokenPromise != "": // the remaining checks need a complete run
+	case o.violatedGuarantee != "": // the remaining checks need a complete run
 		return nil
 	case err != nil:
 		return err
 	}
-	if o.recordAudit(result); o.brokenPromise != "" {
+	if o.recordAudit(result); o.violatedGuarantee != "" {
 		return nil
 	}
-	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.EndedAt))
+	return o.recordIfViolation(awaitExpiredDeleted(ctx, w, p, scenario.EndedAt))
 }
 
 // injectFaults plays scenario s and waits until all regions serve and have converged.
-func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *operator, s *script.Scenario) error {
-	w, end, l := m.world, m.begin(ctx), op.shop.plan.load
-	if l.pinHome != "" {
-		go writePinned(ctx, op.shop.regions[l.pinHome]) // the goroutine stops when the client loads end, which cancels ctx
+func (o *runResult) injectFaults(ctx context.Context, m *membershipChanger, op *simulatedOperator, s *script.Scenario) error {
+	w, end, l := m.world, m.start(ctx), op.shop.plan.load
+	if l.pinnedKeysRegion != "" {
+		go writePinnedKeys(ctx, op.shop.regions[l.pinnedKeysRegion]) // the goroutine stops when the client loads end, which cancels ctx
 	}
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
@@ -141,24 +141,24 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 		}
 		s.EndedAt = time.Now()
 	}
-	o.faults = countFaults(slices.Concat(s.Steps, m.done))
+	o.faultCounts = countFaults(slices.Concat(s.Steps, m.attemptedSteps))
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case op.violation != nil:
 		return op.violation
 	case errors.Is(err, script.ErrProcessNotRecovered):
-		return o.fail("a region serves again", err.Error())
+		return o.recordViolation("a region serves again", err.Error())
 	case err != nil:
 		return err
 	}
 	settling, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	if _, err := w.AwaitReplication(settling); err != nil && ctx.Err() == nil {
-		return o.fail("all regions converge", err.Error())
+		return o.recordViolation("all regions converge", err.Error())
 	}
 	if o.recoveryTime = time.Since(s.EndedAt); o.recoveryTime > recoveryTimeout {
-		return o.fail(fmt.Sprintf("all regions serve and converge within %v", recoveryTimeout), fmt.Sprintf("it took %.0f s", o.recoveryTime.Seconds()))
+		return o.recordViolation(fmt.Sprintf("all regions serve and converge within %v", recoveryTimeout), fmt.Sprintf("it took %.0f s", o.recoveryTime.Seconds()))
 	}
 	if err := checkGCDuringOutage(ctx, w, l); err != nil {
 		return err
@@ -166,50 +166,50 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	return chaos.Sleep(ctx, time.Second) // let the clients read the recovered state
 }
 
-// fail records that the guarantee named promise was violated. It returns an error for the caller to pass on, so that
+// recordViolation records that the guarantee named promise was violated. It returns an error for the caller to pass on, so that
 // the load stops.
-func (o *outcome) fail(promise, detail string) error {
-	o.brokenPromise, o.detail = promise, detail
+func (o *runResult) recordViolation(promise, detail string) error {
+	o.violatedGuarantee, o.violationDetail = promise, detail
 	return errors.New(promise)
 }
 
-// recordIfBroken records err as the run's violation if it is an audit.BrokenPromise. The result is nil only if err is
+// recordIfViolation records err as the run's violation if it is an audit.BrokenPromise. The result is nil only if err is
 // nil.
-func (o *outcome) recordIfBroken(err error) error {
+func (o *runResult) recordIfViolation(err error) error {
 	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
-		return o.fail(f.Promise, f.Detail)
+		return o.recordViolation(f.Promise, f.Detail)
 	}
 	return err
 }
 
-func (o *outcome) recordAudit(result *experiment.CheckResult) {
-	o.operations, o.inconclusive = result.Operations, result.Inconclusive()
+func (o *runResult) recordAudit(result *experiment.CheckResult) {
+	o.operations, o.inconclusiveChecks = result.Operations, result.Inconclusive()
 	if result.StateDifference != "" {
-		o.brokenPromise, o.detail = "all regions hold the same", result.StateDifference
+		o.violatedGuarantee, o.violationDetail = "all regions hold the same", result.StateDifference
 		return
 	}
 	for _, p := range result.Properties {
 		if p.Violated > 0 {
-			o.brokenPromise, o.detail = p.Promise, p.First[0].Text
+			o.violatedGuarantee, o.violationDetail = p.Promise, p.First[0].Text
 			return
 		}
 	}
 }
 
 // saveArtifacts saves the plan and the world's logs before the world is deleted.
-func (o *outcome) saveArtifacts(h *faultSearch, p plan) error {
+func (o *runResult) saveArtifacts(h *faultSearch, p faultPlan) error {
 	logs := filepath.Join(h.command.String("root"), ".pangea", "bench", ".pangea", "log")
-	if err := os.CopyFS(filepath.Join(o.folder, "log"), os.DirFS(logs)); err != nil {
+	if err := os.CopyFS(filepath.Join(o.artifactDir, "log"), os.DirFS(logs)); err != nil {
 		return fmt.Errorf("keep the logs: %w", err)
 	}
-	return os.WriteFile(o.folder+".txt", []byte(p.String()), 0o644)
+	return os.WriteFile(o.artifactDir+".txt", []byte(p.String()), 0o644)
 }
 
-// parse parses the text of a fault plan, and checks that the regions it names exist in the local cluster s.
-func parse(name, text string, s *stack.Stack) (p plan, err error) {
+// parsePlan parses the text of a fault plan, and checks that the regions it names exist in the local cluster s.
+func parsePlan(name, text string, s *stack.Stack) (p faultPlan, err error) {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		change, is, err := parseChange(line, s.Topology().RegionNames())
+		change, is, err := parseMembershipChange(line, s.Topology().RegionNames())
 		if err != nil {
 			return p, fmt.Errorf("%s:%d: %w", name, i+1, err)
 		}
@@ -219,7 +219,7 @@ func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	}
 	nothing := len(p.steps) > 0 && !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "at ") })
 	if nothing {
-		lines = append(lines, p.steps[0].placeholder().String())
+		lines = append(lines, p.steps[0].asNoOp().String())
 	}
 	scenario, err := script.Parse(name, strings.Join(lines, "\n"), &chaos.World{Topology: s.Topology(), Network: links.Open(s.Topology()), Processes: s})
 	if err != nil {
@@ -231,7 +231,7 @@ func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	}
 	for _, line := range scenario.Steps {
 		if !nothing {
-			p.steps = append(p.steps, step{line.StartOffset, line.Command})
+			p.steps = append(p.steps, planStep{line.StartOffset, line.Command})
 		}
 	}
 	p.sort()

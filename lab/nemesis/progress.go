@@ -17,21 +17,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pinPrefix is the prefix of the keys that are pinned to the region given by -pin. Every write to such a key sets an
+// pinnedKeyPrefix is the prefix of the keys that are pinned to the region given by -pin. Every write to such a key sets an
 // expiry.
-const pinPrefix = "pinned/"
+const pinnedKeyPrefix = "pinned/"
 
-// withAbsence returns a copy of the plan in which one region is down for a while after the faults. If pin is true, the
-// keys under pinPrefix are also pinned to (stored only in) a different region.
-func (p plan) withAbsence(regions []string, pin bool) plan {
+// withFinalOutage returns a copy of the plan in which one region is down for a while after the faults. If pin is true, the
+// keys under pinnedKeyPrefix are also pinned to (stored only in) a different region.
+func (p faultPlan) withFinalOutage(regions []string, pin bool) faultPlan {
 	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
-	p.load.absentRegion = regions[r.IntN(len(regions))]
+	p.load.outageRegion = regions[r.IntN(len(regions))]
 	for _, home := range regions {
-		leaves := func(s step) bool {
-			return strings.HasPrefix(s.command, worldPrefix) && strings.HasSuffix(s.command, " "+home)
+		leaves := func(s planStep) bool {
+			return strings.HasPrefix(s.command, membershipCommandPrefix) && strings.HasSuffix(s.command, " "+home)
 		}
-		if pin && home != p.load.absentRegion && !slices.ContainsFunc(p.steps, leaves) { // a region with pinned keys cannot be removed
-			p.load.pinHome = home
+		if pin && home != p.load.outageRegion && !slices.ContainsFunc(p.steps, leaves) { // a region with pinned keys cannot be removed
+			p.load.pinnedKeysRegion = home
 		}
 	}
 	return p
@@ -45,24 +45,24 @@ func expiringWrite(key string, ttl time.Duration) request.Request {
 	return r
 }
 
-// writePinned keeps writing short-lived records under pinPrefix to home, the only region that stores them, until ctx
+// writePinnedKeys keeps writing short-lived records under pinnedKeyPrefix to home, the only region that stores them, until ctx
 // ends.
-func writePinned(ctx context.Context, home *client.Client) {
+func writePinnedKeys(ctx context.Context, home *client.Client) {
 	for chaos.Sleep(ctx, 100*time.Millisecond) == nil {
-		_, _ = home.Call(expiringWrite(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
+		_, _ = home.Call(expiringWrite(fmt.Sprint(pinnedKeyPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
 	}
 }
 
 // checkGCDuringOutage kills one region of a healthy cluster, and checks that the other regions still purge the rows of
 // erased, deleted and expired records. It then restarts the region.
-func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error {
-	serving := w.Topology.Peers(l.absentRegion)
-	if w.Regions[l.absentRegion] == nil || len(serving) == 0 {
+func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig) error {
+	serving := w.Topology.Peers(l.outageRegion)
+	if w.Regions[l.outageRegion] == nil || len(serving) == 0 {
 		return nil // there is no such region, or the plan has removed it
 	}
 	at, expired := w.Regions[serving[0]], "absence/expired"
-	if l.pinHome != "" {
-		at, expired = w.Regions[l.pinHome], pinPrefix+"absence"
+	if l.pinnedKeysRegion != "" {
+		at, expired = w.Regions[l.pinnedKeysRegion], pinnedKeyPrefix+"absence"
 	}
 	// A region accepts its first erasure, deletion or expiry only while all regions are reachable, so send one of each
 	// before the outage.
@@ -83,7 +83,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
-	kill, err := w.Chaos().Kill([]string{"region-" + l.absentRegion})
+	kill, err := w.Chaos().Kill([]string{"region-" + l.outageRegion})
 	if err != nil {
 		return err
 	}
@@ -93,12 +93,12 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	err = writeWithRetry(ctx, at, request.Erase([]string{"absence/person/"}, nil), request.Delete("prefs", "absence/wide"), expiringWrite(expired, time.Second))
 	if err == nil {
 		err = awaitNoRows(ctx, w, serving, "garbage collection goes on while a region is away",
-			"select key from prefs where key = any(array['absence/person/prefs', 'absence/wide', $1])", pinPrefix+"absence")
+			"select key from prefs where key = any(array['absence/person/prefs', 'absence/wide', $1])", pinnedKeyPrefix+"absence")
 	}
 	if err != nil {
 		return err
 	}
-	w.Logf("%v have collected their garbage while %s was away", serving, l.absentRegion)
+	w.Logf("%v have collected their garbage while %s was away", serving, l.outageRegion)
 	if err := kill.Heal(ctx); err != nil {
 		return audit.Brokenf("a region serves again", "%s", err.Error())
 	}
@@ -123,15 +123,15 @@ func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Re
 }
 
 // awaitExpiredDeleted waits until every region has deleted the records that expired before the given time. That
-// includes all records under pinPrefix, which are short-lived. The check is skipped if the plan uses another build or
+// includes all records under pinnedKeyPrefix, which are short-lived. The check is skipped if the plan uses another build or
 // skews a clock, because deletion may then take longer.
-func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p plan, before time.Time) error {
-	if p.hasVerb("skew") || p.hasVerb("swap") {
+func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p faultPlan, before time.Time) error {
+	if p.hasCommand("skew") || p.hasCommand("swap") {
 		return nil
 	}
 	return awaitNoRows(ctx, w, w.Topology.RegionNames(), "an expired record loses its rows",
 		"select key from life where part = 'expires' and value <= $1 union all select key from prefs where starts_with(key, $2)",
-		string(region.ExpiryAt(before)), pinPrefix)
+		string(region.ExpiryAt(before)), pinnedKeyPrefix)
 }
 
 // awaitNoRows waits until the SQL query returns no keys in any of regions. After cleanupTimeout it returns a violation

@@ -23,18 +23,18 @@ import (
 // must accept.
 const maxBuyers = 16
 
-// shop simulates a shop during a run. It holds the stocks (bounded counters) on sale, and the state that the buying
+// stockWorkload simulates a shop during a run. It holds the stocks (bounded counters) on sale, and the state that the buying
 // clients share.
-type shop struct {
-	plan       plan
-	log        *log.Logger
-	regions    map[string]*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
-	stocks     []*shopStock
-	closures   atomic.Int32           // the number of restored regions that could still oversell; buyers pause while it is positive
-	unexpected atomic.Pointer[string] // the first error response that injected faults cannot have caused
+type stockWorkload struct {
+	plan                    faultPlan
+	log                     *log.Logger
+	regions                 map[string]*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
+	stocks                  []*shopStock
+	activePauses            atomic.Int32           // the number of restored regions that could still oversell; buyers pause while it is positive
+	firstUnexpectedResponse atomic.Pointer[string] // the first error response that injected faults cannot have caused
 
-	mu      sync.Mutex
-	pending map[*stockRequest]bool
+	mu               sync.Mutex
+	requestsInFlight map[*stockRequest]bool
 }
 
 // shopStock is one stock (bounded counter) on sale, with the totals that clients have added and bought.
@@ -43,16 +43,16 @@ type shopStock struct {
 	maxRestock int64 // the largest number of units that one write adds
 }
 
-// openShop creates a workload with four stocks (bounded counters) of different sizes. One is sold out most of the time,
+// newStockWorkload creates a workload with four stocks (bounded counters) of different sizes. One is sold out most of the time,
 // two run out often, and the largest always has units in every region.
-func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), err error) {
+func newStockWorkload(w *experiment.World, p faultPlan, folder string) (s *stockWorkload, end func(), err error) {
 	file, err := os.Create(filepath.Join(folder, "stock.log"))
 	if err != nil {
 		return nil, nil, err
 	}
-	s = &shop{
+	s = &stockWorkload{
 		plan: p, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: map[string]*client.Client{},
-		pending: map[*stockRequest]bool{},
+		requestsInFlight: map[*stockRequest]bool{},
 	}
 	for _, lot := range []int64{4, 30, 150, 2000} {
 		s.stocks = append(s.stocks, &shopStock{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, maxRestock: lot})
@@ -72,20 +72,20 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 
 // runWithBuyers runs buying clients in every region while the callback play injects the faults. It then checks that no
 // stock unit was oversold or lost.
-func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
+func (o *runResult) runWithBuyers(ctx context.Context, w *experiment.World, op *simulatedOperator, play func() error) error {
 	s, regions := op.shop, w.Topology.RegionNames()
-	if s.plan.load.buyers == 0 {
+	if s.plan.load.buyersPerRegion == 0 {
 		return play()
 	}
 	var worker, buyers sync.WaitGroup
 	defer worker.Wait()
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	worker.Go(func() { op.runFreezes(ctx) })
+	worker.Go(func() { op.runStockFreezes(ctx) })
 	buying, stop := context.WithCancel(ctx)
-	for i := range s.plan.load.buyers * len(regions) {
+	for i := range s.plan.load.buyersPerRegion * len(regions) {
 		r := rand.New(rand.NewPCG(s.plan.load.seed, 1<<32+uint64(i)))
-		buyers.Go(func() { s.buy(buying, regions[i%len(regions)], r) })
+		buyers.Go(func() { s.runBuyer(buying, regions[i%len(regions)], r) })
 	}
 	err := play()
 	stop()
@@ -95,18 +95,18 @@ func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *op
 	return o.checkStocks(ctx, w, s)
 }
 
-// buy keeps buying units in one region until ctx ends. Each purchase is from one stock, or atomically from two. When it
+// runBuyer keeps buying units in one region until ctx ends. Each purchase is from one stock, or atomically from two. When it
 // finds a stock empty, it sometimes refills it.
-func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
+func (s *stockWorkload) runBuyer(ctx context.Context, at string, r *rand.Rand) {
 	for chaos.Sleep(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
-		e := &stockRequest{region: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}
+		e := &stockRequest{region: at, ackMode: []string{"local", "local", s.plan.load.ackMode}[r.IntN(3)]}
 		for _, i := range r.Perm(len(s.stocks))[:1+r.IntN(4)/3] {
-			e.lines = append(e.lines, stockLine{s.stocks[i], "take", 1 + r.Int64N(3)})
+			e.operations = append(e.operations, stockOperation{s.stocks[i], "take", 1 + r.Int64N(3)})
 		}
 		result := s.send(ctx, e)
-		if first := e.lines[0]; len(e.lines) == 1 && result.insufficient && result.UnsoldUnits-result.FrozenUnits < first.units && r.IntN(2) == 0 {
-			add := stockLine{first.shopStock, "add", first.maxRestock/2 + r.Int64N(first.maxRestock/2)}
-			s.send(ctx, &stockRequest{region: at, ack: s.plan.load.ack, lines: []stockLine{add}})
+		if first := e.operations[0]; len(e.operations) == 1 && result.tooFewUnits && result.UnsoldUnits-result.FrozenUnits < first.units && r.IntN(2) == 0 {
+			add := stockOperation{first.shopStock, "add", first.maxRestock/2 + r.Int64N(first.maxRestock/2)}
+			s.send(ctx, &stockRequest{region: at, ackMode: s.plan.load.ackMode, operations: []stockOperation{add}})
 		}
 	}
 }

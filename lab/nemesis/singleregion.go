@@ -16,55 +16,55 @@ import (
 //
 // Without peers, a restore may lose the last writes. The load therefore omits handles (unique names) and stocks
 // (bounded counters), whose guarantees such a loss would break.
-func generateSingleRegion(seed uint64, name string) plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
+func generateSingleRegion(seed uint64, name string) faultPlan {
+	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
 	for _, backup := range []time.Duration{g.randomDuration(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
 		for range 1 + g.IntN(2) {
-			g.busy = map[string]bool{}
-			g.now += g.randomDuration(time.Second, 3*time.Second)
-			g.now = pick(g, []func(*generator) time.Duration{restart, restartDatabase, func(g *generator) time.Duration { return pauseProcess(g, g.faultDuration()/2) }})(g)
+			g.faultedRegions = map[string]bool{}
+			g.planTime += g.randomDuration(time.Second, 3*time.Second)
+			g.planTime = pickRandom(g, []func(*planGenerator) time.Duration{restartRegion, restartDatabase, func(g *planGenerator) time.Duration { return pauseProcess(g, g.faultDuration()/2) }})(g)
 		}
-		g.now = max(backup, g.now+3*time.Second)
+		g.planTime = max(backup, g.planTime+3*time.Second)
 		g.addStep(0, "save %s", name)
-		g.now += g.randomDuration(4*time.Second, 9*time.Second)
+		g.planTime += g.randomDuration(4*time.Second, 9*time.Second)
 		g.addStep(0, "restore %s", name)
 	}
-	return plan{title: fmt.Sprintf("pangea nemesis -seed %d", seed), steps: g.steps, load: load{
-		seed: seed, rate: 100, keys: uint64(pick(g, []int{3, 12, 60})), mix: "counter=30,profile=15,tags=20,prefs=20,text=10", ack: "local",
-		deletions: 20, expiries: 20, watchers: 2, singleRegion: true, pinHome: pick(g, []string{"", name}),
+	return faultPlan{title: fmt.Sprintf("pangea nemesis -seed %d", seed), steps: g.steps, load: loadConfig{
+		seed: seed, rate: 100, keysPerClass: uint64(pickRandom(g, []int{3, 12, 60})), classMix: "counter=30,profile=15,tags=20,prefs=20,text=10", ackMode: "local",
+		deletionPercent: 20, expiryPercent: 20, feedWatcherCount: 2, singleRegion: true, pinnedKeysRegion: pickRandom(g, []string{"", name}),
 	}}
 }
 
-// status returns the status of a region that is ready, and the zero value otherwise.
-func (o *operator) status(name string) (s region.Status) {
+// statusIfReady returns the status of a region that is ready, and the zero value otherwise.
+func (o *simulatedOperator) statusIfReady(name string) (s region.Status) {
 	if err := o.shop.regions[name].Get("/status", &s); err != nil || !s.Ready {
 		return region.Status{}
 	}
 	return s
 }
 
-// backupStatus holds the status of a region just before and just after a backup.
-type backupStatus struct{ before, after region.Status }
+// statusAroundBackup holds the status of a region just before and just after a backup.
+type statusAroundBackup struct{ before, after region.Status }
 
-// maxUnshipped is how many of a region's newest log entries may be committed but not yet published to its stream.
-const maxUnshipped = 50
+// maxUnshippedEntries is how many of a region's newest log entries may be committed but not yet published to its stream.
+const maxUnshippedEntries = 50
 
 // restoreSingleRegion restores the database of a cluster's only region, and checks that the region recovers at least
 // one lost log entry from its stream.
 //
 // The check runs only if the stream certainly has the lost entries. That requires that the process has not restarted
 // since the backup, and has not trimmed any entry written since.
-func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
-	b, now := o.backup, o.status(name)
+func (o *simulatedOperator) restoreSingleRegion(ctx context.Context, name string) error {
+	b, now := o.backup, o.statusIfReady(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
 	promised := b.before.Ready && b.after.Ready && b.before.Instance == now.Instance && b.before.Epoch == now.Epoch &&
-		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+maxUnshipped && o.hasEntry(ctx, log, b.before.Head.Seq)
+		!o.streamDamaged[name] && now.Head.Seq > b.after.Head.Seq+maxUnshippedEntries && o.hasEntry(ctx, log, b.before.Head.Seq)
 	o.shop.log.Printf("the restore of %s must recover writes: %v", name, promised)
 	if err := o.Stack.RestoreDisks(ctx, name, false); err != nil || !promised {
 		return err
 	}
 	err := awaitOrFail(ctx, "a restored region recovers writes from its stream", func() (string, error) {
-		s := o.status(name)
+		s := o.statusIfReady(name)
 		if stored, _ := crdt.ParseVector(s.StoredVector); s.Epoch > now.Epoch && stored[log] > b.after.Head.Seq {
 			return "", nil
 		}
@@ -75,7 +75,7 @@ func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 }
 
 // hasEntry reports whether the region that writes log still has entry number seq in its database.
-func (o *operator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
+func (o *simulatedOperator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
 	db, err := o.OpenDatabase(log.Region)
 	if err != nil {
 		return false

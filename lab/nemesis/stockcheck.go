@@ -18,39 +18,39 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// sales counts the stock units that were sold, frozen (taken off sale after a data loss), and put back on sale.
-type sales struct {
-	Sold        int64 `json:"sold,omitempty"` // units sold during the faults
-	Frozen      int64 `json:"frozen,omitempty"`
-	Released    int64 `json:"released,omitempty"`
-	MayOversell int64 `json:"excused,omitempty"` // the number of stocks exempt from the overselling check, because a purchase overlapped a restore
+// salesTotals counts the stock units that were sold, frozen (taken off sale after a data loss), and put back on sale.
+type salesTotals struct {
+	UnitsSold               int64 `json:"sold,omitempty"` // units sold during the faults
+	UnitsFrozen             int64 `json:"frozen,omitempty"`
+	UnitsUnfrozen           int64 `json:"released,omitempty"`
+	StocksAllowedToOversell int64 `json:"excused,omitempty"` // the number of stocks exempt from the overselling check, because a purchase overlapped a restore
 }
 
-func (s *sales) add(t sales) {
-	*s = sales{s.Sold + t.Sold, s.Frozen + t.Frozen, s.Released + t.Released, s.MayOversell + t.MayOversell}
+func (s *salesTotals) add(t salesTotals) {
+	*s = salesTotals{s.UnitsSold + t.UnitsSold, s.UnitsFrozen + t.UnitsFrozen, s.UnitsUnfrozen + t.UnitsUnfrozen, s.StocksAllowedToOversell + t.StocksAllowedToOversell}
 }
 
-func (s sales) String() string {
-	text := fmt.Sprintf("%d units sold", s.Sold)
-	if s.Frozen > 0 {
-		text += fmt.Sprintf(", %d frozen, %d released", s.Frozen, s.Released)
+func (s salesTotals) String() string {
+	text := fmt.Sprintf("%d units sold", s.UnitsSold)
+	if s.UnitsFrozen > 0 {
+		text += fmt.Sprintf(", %d frozen, %d released", s.UnitsFrozen, s.UnitsUnfrozen)
 	}
-	if s.MayOversell > 0 {
-		text += fmt.Sprintf(", %d stocks permitted to oversell", s.MayOversell)
+	if s.StocksAllowedToOversell > 0 {
+		text += fmt.Sprintf(", %d stocks permitted to oversell", s.StocksAllowedToOversell)
 	}
 	return text
 }
 
 // checkStocks checks that no stock (bounded counter) was oversold or lost units. It runs after all faults are repaired.
-func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop) error {
+func (o *runResult) checkStocks(ctx context.Context, w *experiment.World, s *stockWorkload) error {
 	err := awaitOrFail(ctx, "a region freezes its stock", func() (string, error) {
-		if s.closures.Load() > 0 {
+		if s.activePauses.Load() > 0 {
 			return "POST /freeze has not succeeded", nil
 		}
 		return "", nil
 	})
 	if err == nil {
-		sold := make([]sales, len(s.stocks))
+		sold := make([]salesTotals, len(s.stocks))
 		var stocks errgroup.Group
 		for i, a := range s.stocks {
 			stocks.Go(func() error { return (&stockCheck{s, a, w}).run(ctx, &sold[i]) })
@@ -60,10 +60,10 @@ func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop)
 			o.sales.add(one)
 		}
 	}
-	if odd := s.unexpected.Load(); odd != nil {
-		return o.fail("a write to a stock gets a response that faults explain", *odd)
+	if odd := s.firstUnexpectedResponse.Load(); odd != nil {
+		return o.recordViolation("a write to a stock gets a response that faults explain", *odd)
 	}
-	return o.recordIfBroken(err)
+	return o.recordIfViolation(err)
 }
 
 // awaitOrFail polls the callback step until it returns "". Any other string describes what step is still waiting for.
@@ -82,25 +82,25 @@ func awaitOrFail(ctx context.Context, promise string, step func() (waits string,
 
 // stockCheck checks the final balance of one stock (bounded counter) against the clients' writes.
 type stockCheck struct {
-	shop *shop
+	shop *stockWorkload
 	*shopStock
 	world *experiment.World
 }
 
 // run checks the stock's remaining units against the recorded writes. It then puts units that were frozen after a data
 // loss back on sale, sells all units, and checks the balance again.
-func (t *stockCheck) run(ctx context.Context, sum *sales) error {
-	l, err := t.agreedLevel(ctx)
-	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
+func (t *stockCheck) run(ctx context.Context, sum *salesTotals) error {
+	l, err := t.awaitAgreedLevel(ctx)
+	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreezeStock)); err != nil {
 		return err
 	}
-	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.FrozenUnits, Released: t.Releasable(l.StockLevel)}
+	*sum = salesTotals{UnitsSold: t.Taken.Acknowledged(), UnitsFrozen: l.FrozenUnits, UnitsUnfrozen: t.Releasable(l.StockLevel)}
 	if t.MayOversell.Load() {
-		sum.MayOversell = 1
+		sum.StocksAllowedToOversell = 1
 	}
-	onSale := l.UnsoldUnits - l.FrozenUnits + sum.Released
+	onSale := l.UnsoldUnits - l.FrozenUnits + sum.UnitsUnfrozen
 	if l.FrozenUnits > 0 {
-		if err := t.release(ctx, sum.Released, onSale); err != nil {
+		if err := t.releaseFrozenUnits(ctx, sum.UnitsUnfrozen, onSale); err != nil {
 			return err
 		}
 	}
@@ -108,14 +108,14 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	if err != nil {
 		return err
 	}
-	l, err = t.agreedLevel(ctx)
+	l, err = t.awaitAgreedLevel(ctx)
 	t.MayLoseUnits = true // unfreezing may have written off units that could not be accounted for
 	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.UnsoldUnits), t.CheckBalance(l.StockLevel))
 }
 
-// agreedLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
+// awaitAgreedLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
 // those numbers.
-func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
+func (t *stockCheck) awaitAgreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
 	err = awaitOrFail(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.AwaitReplication(ctx); err != nil {
 			return "", err
@@ -138,22 +138,22 @@ func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err e
 	return l, err
 }
 
-// mayFreeze reports whether the plan may cause the stock units of region to be frozen (taken off sale). That happens if
+// mayFreezeStock reports whether the plan may cause the stock units of region to be frozen (taken off sale). That happens if
 // the region's disks are destroyed or restored, its stream is damaged, or it is removed.
-func (p plan) mayFreeze(region string) bool {
-	return p.regionsLosingDisks()[region] || slices.ContainsFunc(p.steps, func(s step) bool {
-		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == worldPrefix+"remove "+region
+func (p faultPlan) mayFreezeStock(region string) bool {
+	return p.regionsLosingDisks()[region] || slices.ContainsFunc(p.steps, func(s planStep) bool {
+		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == membershipCommandPrefix+"remove "+region
 	})
 }
 
-// release puts some of the stock's frozen units back on sale, and writes off the rest. The argument counted is the
+// releaseFrozenUnits puts some of the stock's frozen units back on sale, and writes off the rest. The argument counted is the
 // number to put back. It then checks that the stock has exactly onSale units.
-func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
+func (t *stockCheck) releaseFrozenUnits(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseFrozenStock(t.Key, counted)
 	r.IdempotencyKey = "release-" + t.Key
 	err := awaitOrFail(ctx, "frozen stock can be released", func() (string, error) {
-		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.unexpected.Load() == nil {
+		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.firstUnexpectedResponse.Load() == nil {
 			return at + " does not release " + t.Key, nil
 		}
 		return "", nil
@@ -161,7 +161,7 @@ func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	if err != nil {
 		return err
 	}
-	l, err := t.agreedLevel(ctx)
+	l, err := t.awaitAgreedLevel(ctx)
 	return cmp.Or(err, t.CheckReleased(l.StockLevel, onSale))
 }
 
@@ -172,10 +172,10 @@ func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) 
 	var regions errgroup.Group
 	for at := range t.world.Regions {
 		regions.Go(func() error {
-			var result reply
+			var result stockResponse
 			return awaitOrFail(ctx, "what is on sale can be sold", func() (string, error) {
 				by := max(1, result.LocalUnits)
-				result = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
+				result = t.shop.send(ctx, &stockRequest{region: at, ackMode: "local", operations: []stockOperation{{t.shopStock, "take", by}}})
 				if result.soldOut && result.UnsoldUnits == 0 {
 					return "", nil
 				}

@@ -21,34 +21,34 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// tally summarizes one fault search. It is stored as one line of "hunts.jsonl".
-type tally struct {
-	Commit     string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
-	Begun      time.Time `json:"begun"`
-	Worlds     int       `json:"worlds"`
-	Seconds    float64   `json:"seconds"`
-	Operations int       `json:"operations"`
-	Erased     int       `json:"erased,omitempty"` // the number of erased persons
-	sales
-	Faults map[string]int `json:"faults"`
-	Broken []string       `json:"broken"`
+// searchTotals summarizes one fault search. It is stored as one line of "hunts.jsonl".
+type searchTotals struct {
+	Commit        string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
+	StartedAt     time.Time `json:"begun"`
+	PlansRun      int       `json:"worlds"`
+	Seconds       float64   `json:"seconds"`
+	Operations    int       `json:"operations"`
+	ErasedPersons int       `json:"erased,omitempty"` // the number of erased persons
+	salesTotals
+	Faults     map[string]int `json:"faults"`
+	Violations []string       `json:"broken"`
 }
 
-func (t *tally) add(p plan, o *outcome) {
-	world := tally{Worlds: 1, Seconds: o.duration.Seconds(), Operations: o.operations, Erased: o.erased, sales: o.sales, Faults: o.faults}
-	if o.brokenPromise != "" {
-		world.Broken = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.brokenPromise)}
+func (t *searchTotals) add(p faultPlan, o *runResult) {
+	world := searchTotals{PlansRun: 1, Seconds: o.duration.Seconds(), Operations: o.operations, ErasedPersons: o.erasedPersons, salesTotals: o.sales, Faults: o.faultCounts}
+	if o.violatedGuarantee != "" {
+		world.Violations = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.violatedGuarantee)}
 	}
 	t.merge(world)
 }
 
 // save appends the totals as a JSON line to the file given by the flag -tally. Several fault searches may append
 // concurrently.
-func (t *tally) save(ctx context.Context, c *cli.Command) error {
-	if t.Worlds == 0 {
+func (t *searchTotals) save(ctx context.Context, c *cli.Command) error {
+	if t.PlansRun == 0 {
 		return nil
 	}
-	t.Commit = productCommit(ctx, c.String("root"))
+	t.Commit = commitUnderTest(ctx, c.String("root"))
 	line, err := json.Marshal(t)
 	if err != nil {
 		return err
@@ -65,19 +65,19 @@ func (t *tally) save(ctx context.Context, c *cli.Command) error {
 // printTotals adds up the summaries of fault searches stored in files. It prints the sums overall and for the most
 // recent commit.
 func printTotals(out io.Writer, files []string) error {
-	var all, last tally
+	var all, last searchTotals
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			return fmt.Errorf("read tallies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
-			var t tally
+			var t searchTotals
 			if err := json.Unmarshal([]byte(line), &t); err != nil {
 				return fmt.Errorf("%s: %w", file, err)
 			}
-			if all.merge(t); t.Commit != last.Commit && t.Begun.After(last.Begun) {
-				last = tally{Commit: t.Commit, Begun: t.Begun}
+			if all.merge(t); t.Commit != last.Commit && t.StartedAt.After(last.StartedAt) {
+				last = searchTotals{Commit: t.Commit, StartedAt: t.StartedAt}
 			}
 			if t.Commit == last.Commit {
 				last.merge(t)
@@ -86,36 +86,36 @@ func printTotals(out io.Writer, files []string) error {
 	}
 	table := report.Table{Header: []string{"", "all", "since commit " + last.Commit[:min(len(last.Commit), 7)]}}
 	table.Add("hours", fmt.Sprintf("%.1f", all.Seconds/3600), fmt.Sprintf("%.1f", last.Seconds/3600))
-	table.Add("worlds", all.Worlds, last.Worlds)
+	table.Add("worlds", all.PlansRun, last.PlansRun)
 	table.Add("operations", all.Operations, last.Operations)
-	table.Add("people erased", all.Erased, last.Erased)
-	table.Add("units sold under faults", all.Sold, last.Sold)
-	table.Add("units frozen", all.Frozen, last.Frozen)
-	table.Add("units released", all.Released, last.Released)
-	table.Add("stocks permitted to oversell", all.MayOversell, last.MayOversell)
+	table.Add("people erased", all.ErasedPersons, last.ErasedPersons)
+	table.Add("units sold under faults", all.UnitsSold, last.UnitsSold)
+	table.Add("units frozen", all.UnitsFrozen, last.UnitsFrozen)
+	table.Add("units released", all.UnitsUnfrozen, last.UnitsUnfrozen)
+	table.Add("stocks permitted to oversell", all.StocksAllowedToOversell, last.StocksAllowedToOversell)
 	for _, kind := range slices.Sorted(maps.Keys(all.Faults)) {
 		table.Add(kind, all.Faults[kind], last.Faults[kind])
 	}
-	table.Add("broken promises", len(all.Broken), len(last.Broken))
+	table.Add("broken promises", len(all.Violations), len(last.Violations))
 	_, err := fmt.Fprintln(out, table.Markdown())
 	return err
 }
 
-func (t *tally) merge(other tally) {
+func (t *searchTotals) merge(other searchTotals) {
 	if t.Faults == nil {
 		t.Faults = map[string]int{}
 	}
-	t.Worlds, t.Seconds, t.Operations = t.Worlds+other.Worlds, t.Seconds+other.Seconds, t.Operations+other.Operations
-	t.Erased += other.Erased
-	t.sales.add(other.sales)
+	t.PlansRun, t.Seconds, t.Operations = t.PlansRun+other.PlansRun, t.Seconds+other.Seconds, t.Operations+other.Operations
+	t.ErasedPersons += other.ErasedPersons
+	t.salesTotals.add(other.salesTotals)
 	for kind, n := range other.Faults {
 		t.Faults[kind] += n
 	}
-	t.Broken = append(t.Broken, other.Broken...)
+	t.Violations = append(t.Violations, other.Violations...)
 }
 
-// productCommit returns the last commit that changed the code under test.
-func productCommit(ctx context.Context, root string) string {
+// commitUnderTest returns the last commit that changed the code under test.
+func commitUnderTest(ctx context.Context, root string) string {
 	product := []string{"--", "crdt", "region", "node", "shipper", "applier", "router", ":!*_test.go"}
 	git := func(args ...string) string {
 		out, err := exec.CommandContext(ctx, "git", append([]string{"-C", root}, append(args, product...)...)...).Output()

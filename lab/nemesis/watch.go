@@ -22,8 +22,8 @@ import (
 // maxWatchers is the highest valid value of the flag -watchers, the number of change feed clients.
 const maxWatchers = 16
 
-// feedPromise names the guarantee of the change feed.
-const feedPromise = "a watcher is notified of every change"
+// changeFeedGuarantee names the guarantee of the change feed.
+const changeFeedGuarantee = "a watcher is notified of every change"
 
 // watcherGroup is the set of clients that watch the change feed during a run.
 type watcherGroup struct {
@@ -36,19 +36,19 @@ type watcherGroup struct {
 
 // feedStats counts the changes that feed clients received, how often they switched regions, and how often their feed
 // had to start over.
-type feedStats struct{ changes, moves, restarts int }
+type feedStats struct{ changes, regionSwitches, restarts int }
 
 func (w feedStats) String() string {
-	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
+	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.regionSwitches, w.restarts)
 }
 
 // runWithWatchers runs change feed clients while the callback play injects the faults. It then checks the changes that
 // they received against the history of acknowledged writes.
-func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
-	if p.load.watchers == 0 {
+func (o *runResult) runWithWatchers(ctx context.Context, w *experiment.World, p faultPlan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
+	if p.load.feedWatcherCount == 0 {
 		return play()
 	}
-	file, err := os.Create(filepath.Join(o.folder, "feed.log"))
+	file, err := os.Create(filepath.Join(o.artifactDir, "feed.log"))
 	if err != nil {
 		return nil, err
 	}
@@ -59,10 +59,10 @@ func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p pl
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	base := client.Config{HTTP: trust.NewUnproxiedClient(w.Topology)}
-	for i := range p.load.watchers {
+	for i := range p.load.feedWatcherCount {
 		one, r := newWatcher(i), rand.New(rand.NewPCG(p.load.seed, 2<<32+uint64(i)))
 		a.watchers = append(a.watchers, one)
-		watching.Go(func() { a.watchAndMove(ctx, base, one, r) })
+		watching.Go(func() { a.watchAndSwitchRegions(ctx, base, one, r) })
 	}
 	result, err := play()
 	if err != nil || result.StateDifference != "" || result.Err() != nil {
@@ -78,10 +78,10 @@ func urls(endpoints []gen.Endpoint) (all []string) {
 	return all
 }
 
-// watchAndMove repeatedly connects the watcher w to a random router or region until ctx ends. A connection lasts up to
+// watchAndSwitchRegions repeatedly connects the watcher w to a random router or region until ctx ends. A connection lasts up to
 // 8 s, long enough for faults to hit it. It ends earlier after a random number of changes, possibly in the middle of a
 // log entry. A pause before reconnecting forces the region to serve the missed changes from its stored logs.
-func (a *watcherGroup) watchAndMove(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
+func (a *watcherGroup) watchAndSwitchRegions(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
 	for ctx.Err() == nil {
 		cfg.Addresses = slices.Clone(a.regions)
 		r.Shuffle(len(cfg.Addresses), func(i, j int) { cfg.Addresses[i], cfg.Addresses[j] = cfg.Addresses[j], cfg.Addresses[i] })
@@ -110,7 +110,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 		return err
 	}
 	s, _ := c.Session("") // the empty version vector is always valid
-	for change, err := range s.WatchAfter(ctx, w.version(), w.prefixes...) {
+	for change, err := range s.WatchAfter(ctx, w.resumeVersion(), w.prefixes...) {
 		if err != nil {
 			return err
 		}
@@ -124,27 +124,27 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
-func (o *outcome) checkWatchers(ctx context.Context, a *watcherGroup, p plan, result *experiment.CheckResult) error {
+func (o *runResult) checkWatchers(ctx context.Context, a *watcherGroup, p faultPlan, result *experiment.CheckResult) error {
 	all, err := a.world.MaxAppliedVector(a.world.Topology.RegionNames()...)
 	if err != nil {
 		return err
 	}
-	writes, err := certainWrites(result.History, all, func(region string) bool { return p.regionsLosingDisks()[region] || p.mayGetOldDisks(region) })
+	writes, err := writesRequiringNotification(result.History, all, func(region string) bool { return p.regionsLosingDisks()[region] || p.mayRollBackDisks(region) })
 	if err != nil {
 		return err
 	}
 	deadline := time.Now().Add(recoveryTimeout)
 	for _, w := range a.watchers {
-		v := w.check(writes)
-		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.check(writes) {
+		v := w.checkNotified(writes)
+		for ; v.missedWrite == "" && v.pendingWrite != "" && time.Now().Before(deadline); v = w.checkNotified(writes) {
 			if err := chaos.Sleep(ctx, 100*time.Millisecond); err != nil {
 				return err
 			}
 		}
-		if detail := strings.TrimSpace(v.missed + " " + v.awaited); detail != "" {
-			return o.fail(feedPromise, detail+" See feed.log.")
+		if detail := strings.TrimSpace(v.missedWrite + " " + v.pendingWrite); detail != "" {
+			return o.recordViolation(changeFeedGuarantee, detail+" See feed.log.")
 		}
-		o.feedStats = feedStats{o.feedStats.changes + v.changes, o.feedStats.moves + v.moves, o.feedStats.restarts + v.restarts}
+		o.feedStats = feedStats{o.feedStats.changes + v.changes, o.feedStats.regionSwitches + v.regionSwitches, o.feedStats.restarts + v.restarts}
 	}
 	return nil
 }

@@ -11,10 +11,10 @@ import (
 
 // Entry 2 of us changes the records a and b, and entry 4 changes a. A record of a watcher is pairs of a key, or "start", and an id.
 func TestWatcher_ChecksRecordedChanges(t *testing.T) {
-	changed := func(key string, seq uint64) write {
-		return write{client.Ref{Class: client.ClassCounter, Key: keyPrefix + key}, region.Position{Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: seq}}
+	changed := func(key string, seq uint64) recordWrite {
+		return recordWrite{client.Ref{Class: client.ClassCounter, Key: keyPrefix + key}, region.Position{Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: seq}}
 	}
-	writes := []write{changed("a", 2), changed("b", 2), changed("a", 4)}
+	writes := []recordWrite{changed("a", 2), changed("b", 2), changed("a", 4)}
 	for record, want := range map[string]string{
 		"start us=0 a us=02 b us=2 a us=4":                  "",
 		"start us=0 a us=02 a us=02 b us=2 b us=2 a us=4":   "",
@@ -32,8 +32,8 @@ func TestWatcher_ChecksRecordedChanges(t *testing.T) {
 		for words := strings.Fields(record); len(words) > 0; words = words[2:] {
 			_ = w.recordChange(client.Change{Ref: changed(words[0], 0).Ref, Start: words[0] == "start", Version: words[1]})
 		}
-		if v := w.check(writes); (v.missed != "") != (want == "missed") || (v.awaited != "") != (want == "awaited") {
-			t.Errorf("%s: got %q and %q, want it %s", record, v.missed, v.awaited, want)
+		if v := w.checkNotified(writes); (v.missedWrite != "") != (want == "missed") || (v.pendingWrite != "") != (want == "awaited") {
+			t.Errorf("%s: got %q and %q, want it %s", record, v.missedWrite, v.pendingWrite, want)
 		}
 	}
 }
