@@ -10,37 +10,37 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// outcome is the result of placing all orders of the simulated shop, with either atomic or plain batches.
-type outcome struct {
-	Orders          int           `json:"orders"`
-	Confirmed       int           `json:"confirmed"`
-	Abandoned       int           `json:"left"`       // orders that the simulated customer gave up before confirmation
-	Failure         string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
-	Retried         int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
-	Elapsed         trend.Summary `json:"took_s"`     // seconds until an order was confirmed
-	ReservedLatency trend.Summary `json:"reserved_s"` // seconds until confirmation, for orders whose unique name an unreachable region had reserved
-	Faults          []outage      `json:"faults"`
-	Regions         []tally       `json:"regions"`
+// orderResults is the result of placing all orders of the simulated shop, with either atomic or plain batches.
+type orderResults struct {
+	Orders                int           `json:"orders"`
+	Confirmed             int           `json:"confirmed"`
+	Abandoned             int           `json:"left"`       // orders that the simulated customer gave up before confirmation
+	ExampleFailure        string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
+	Retried               int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
+	ConfirmationLatency   trend.Summary `json:"took_s"`     // seconds until an order was confirmed
+	LatencyIfNameReserved trend.Summary `json:"reserved_s"` // seconds until confirmation, for orders whose unique name an unreachable region had reserved
+	Faults                []outage      `json:"faults"`
+	CountsByRegion        []orderCounts `json:"regions"`
 }
 
 // outage describes one fault, and the latency of the orders that had to wait because the failed region had reserved
 // their handle (unique name).
 type outage struct {
-	Fault           string        `json:"fault"`
-	Duration        time.Duration `json:"lasted_ns"`
-	ReservedLatency trend.Summary `json:"reserved_s"`
+	Fault                 string        `json:"fault"`
+	Duration              time.Duration `json:"lasted_ns"`
+	LatencyIfNameReserved trend.Summary `json:"reserved_s"`
 }
 
-// tally counts orders by their final state in one region.
-type tally struct {
-	Region      string   `json:"region"`
-	ExactlyOnce int      `json:"once"`
-	Absent      int      `json:"absent"` // orders that are absent and were not confirmed
-	Lost        int      `json:"lost"`   // orders that are absent although they were confirmed
-	Duplicated  int      `json:"doubled"`
-	Torn        int      `json:"torn"`
-	Sold        int64    `json:"sold"`  // value of the counter that all orders increment
-	Examples    []string `json:"wrong"` // descriptions of the first few incorrect orders
+// orderCounts counts orders by their final state in one region.
+type orderCounts struct {
+	Region            string   `json:"region"`
+	ExactlyOnce       int      `json:"once"`
+	AbsentUnconfirmed int      `json:"absent"` // orders that are absent and were not confirmed
+	Lost              int      `json:"lost"`   // orders that are absent although they were confirmed
+	Duplicated        int      `json:"doubled"`
+	PartiallyApplied  int      `json:"torn"`
+	UnitsSold         int64    `json:"sold"`  // value of the counter that all orders increment
+	ViolationExamples []string `json:"wrong"` // descriptions of the first few incorrect orders
 }
 
 // orderState says which writes of one order are present in a region.
@@ -49,97 +49,97 @@ type orderState struct {
 	Units                                       int64
 }
 
-func (t *tally) add(o order, r orderState) {
+func (t *orderCounts) add(o order, r orderState) {
 	whole := orderState{true, true, true, true, 1}
 	switch {
 	case r == whole:
 		t.ExactlyOnce++
 		return
 	case r == orderState{} && !o.confirmed:
-		t.Absent++
+		t.AbsentUnconfirmed++
 		return
 	case r == orderState{}:
 		t.Lost++
 	case r.Units > 1:
 		t.Duplicated++
 	default:
-		t.Torn++
+		t.PartiallyApplied++
 	}
-	if len(t.Examples) < 3 {
-		t.Examples = append(t.Examples, fmt.Sprintf("order %d: %+v", o.n, r))
+	if len(t.ViolationExamples) < 3 {
+		t.ViolationExamples = append(t.ViolationExamples, fmt.Sprintf("order %d: %+v", o.number, r))
 	}
 }
 
 // checkOrders summarises the responses that the simulated customers got. It then waits for replication, and checks in
 // every region whether each order was applied exactly once.
-func (s *shop) checkOrders(ctx context.Context) (outcome, error) {
+func (s *shop) checkOrders(ctx context.Context) (orderResults, error) {
 	found := summariseOrders(s.orders)
 	found.Faults = s.faults
 	if _, err := s.AwaitReplication(ctx); err != nil {
 		return found, err
 	}
 	for _, region := range s.Topology.RegionNames() {
-		held, err := s.list(ctx, region)
+		held, err := s.listRecords(ctx, region)
 		if err != nil {
 			return found, fmt.Errorf("list the orders of %s: %w", region, err)
 		}
-		t := tally{Region: region, Sold: held.count(s.key("sold", 0))}
+		t := orderCounts{Region: region, UnitsSold: held.counterValue(s.key("sold", 0))}
 		for _, o := range s.orders {
-			t.add(o, s.stateOf(o.n, held))
+			t.add(o, s.stateOf(o.number, held))
 		}
-		found.Regions = append(found.Regions, t)
+		found.CountsByRegion = append(found.CountsByRegion, t)
 	}
 	return found, nil
 }
 
-func summariseOrders(orders []order) outcome {
-	found := outcome{Orders: len(orders)}
+func summariseOrders(orders []order) orderResults {
+	found := orderResults{Orders: len(orders)}
 	var took, reserved []float64
 	for _, o := range orders {
 		switch {
 		case o.abandoned:
 			found.Abandoned++
 		case !o.confirmed:
-			found.Failure = fmt.Sprintf("order %d: %v", o.n, o.err)
-		case o.hitReservation:
+			found.ExampleFailure = fmt.Sprintf("order %d: %v", o.number, o.err)
+		case o.foundNameReserved:
 			reserved = append(reserved, o.elapsed.Seconds())
 			fallthrough
 		default:
 			took = append(took, o.elapsed.Seconds())
 		}
-		if o.calls > 1 {
+		if o.attempts > 1 {
 			found.Retried++
 		}
 	}
-	found.Confirmed, found.Elapsed, found.ReservedLatency = len(took), trend.Summarise(took), trend.Summarise(reserved)
+	found.Confirmed, found.ConfirmationLatency, found.LatencyIfNameReserved = len(took), trend.Summarise(took), trend.Summarise(reserved)
 	return found
 }
 
-// records holds the shop's records as read from one region.
-type records map[client.Ref]client.Record
+// recordsByRef holds the shop's records as read from one region.
+type recordsByRef map[client.Ref]client.Record
 
-func (r records) get(class client.Class, key string) (client.Record, bool) {
+func (r recordsByRef) get(class client.Class, key string) (client.Record, bool) {
 	record, exists := r[client.Ref{Class: class, Key: key}]
 	return record, exists
 }
 
-func (r records) count(key string) (n int64) {
+func (r recordsByRef) counterValue(key string) (n int64) {
 	counter, _ := r.get(client.ClassCounter, key)
 	_ = counter.Decode(&n) // an absent counter reads as 0
 	return n
 }
 
-func (s *shop) stateOf(n int, held records) orderState {
+func (s *shop) stateOf(n int, held recordsByRef) orderState {
 	name := s.key("order", n)
 	handle, _ := held.get(client.ClassHandle, name)
 	_, written := held.get(client.ClassProfile, name)
-	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyers))
+	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyerCount))
 	_, full := held.get(client.ClassPrefs, s.key("cart", n))
-	return orderState{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("units", n))}
+	return orderState{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.counterValue(s.key("units", n))}
 }
 
-// list reads the shop's records from region, without failing over to another region.
-func (s *shop) list(ctx context.Context, region string) (records, error) {
+// listRecords reads the shop's records from region, without failing over to another region.
+func (s *shop) listRecords(ctx context.Context, region string) (recordsByRef, error) {
 	c, err := client.New(client.Config{Addresses: []string{s.Topology.URLs()[region]}, Timeout: time.Minute})
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func (s *shop) list(ctx context.Context, region string) (records, error) {
 	if err != nil {
 		return nil, err
 	}
-	held := records{}
+	held := recordsByRef{}
 	for _, of := range []client.Ref{
 		{Class: client.ClassHandle, Key: "order"},
 		{Class: client.ClassProfile, Key: "order"},
@@ -158,7 +158,7 @@ func (s *shop) list(ctx context.Context, region string) (records, error) {
 		{Class: client.ClassTags, Key: "buyer"},
 		{Class: client.ClassPrefs, Key: "cart"},
 	} {
-		for record, err := range session.List(ctx, of.Class, client.Range{Prefix: s.prefix + of.Key + ":", PageSize: 1000}) {
+		for record, err := range session.List(ctx, of.Class, client.Range{Prefix: s.keyPrefix + of.Key + ":", PageSize: 1000}) {
 			if err != nil {
 				return nil, err
 			}

@@ -45,41 +45,41 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// findings holds the measurements of one run.
-type findings struct {
-	Sizes      []*batchSizeCost `json:"sizes"`
-	Names      []*handleLatency `json:"names"`
-	Atomic     outcome          `json:"atomic"`
-	Plain      outcome          `json:"plain"`
-	Difference string           `json:"difference"`
+// experimentResults holds the measurements of one run.
+type experimentResults struct {
+	BatchSizeCosts     []*batchSizeCost    `json:"sizes"`
+	NameClaimLatencies []*nameClaimLatency `json:"names"`
+	WithAtomicBatches  orderResults        `json:"atomic"`
+	WithPlainBatches   orderResults        `json:"plain"`
+	StateDifference    string              `json:"difference"`
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	if len(l.BaseTopology().Regions) < 3 {
 		return errors.New("it needs at least three regions: two form a quorum while one is away")
 	}
-	f := &findings{}
+	f := &experimentResults{}
 	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w) }); err != nil {
 		return err
 	}
-	return l.SaveRecord(f.record(l.BaseTopology().Jitter))
+	return l.SaveRecord(f.buildRecord(l.BaseTopology().Jitter))
 }
 
 // measure runs all parts of the experiment. It measures latencies before injecting faults, because a failover moves
 // handles (unique names) to other regions and would change those latencies.
-func (f *findings) measure(ctx context.Context, w *experiment.World) (err error) {
-	if f.Names, err = timeHandles(ctx, w); err != nil {
+func (f *experimentResults) measure(ctx context.Context, w *experiment.World) (err error) {
+	if f.NameClaimLatencies, err = timeNameClaims(ctx, w); err != nil {
 		return err
 	}
-	if f.Sizes, err = timeBatchSizes(ctx, w); err != nil {
+	if f.BatchSizeCosts, err = timeBatchSizes(ctx, w); err != nil {
 		return err
 	}
-	if f.Atomic, err = runOrders(ctx, w, true); err != nil {
+	if f.WithAtomicBatches, err = runOrders(ctx, w, true); err != nil {
 		return err
 	}
-	if f.Plain, err = runOrders(ctx, w, false); err != nil {
+	if f.WithPlainBatches, err = runOrders(ctx, w, false); err != nil {
 		return err
 	}
-	f.Difference = w.StateDifference(ctx)
+	f.StateDifference = w.StateDifference(ctx)
 	return nil
 }

@@ -8,37 +8,37 @@ import (
 )
 
 // sound returns findings of which every claim holds: two orders that are whole, and one whose visitor left.
-func sound() *findings {
-	whole := tally{ExactlyOnce: 2, Absent: 1, Sold: 2}
-	return &findings{
-		Sizes:  []*batchSizeCost{{Lines: 4, Elapsed: [2]timings{{2}, {2.1}}, CPU: [2]time.Duration{100, 110}}},
-		Names:  []*handleLatency{{Claim: 80, Batch: 165}},
-		Atomic: outcome{Orders: 3, Confirmed: 2, Abandoned: 1, Regions: []tally{whole, whole}},
-		Plain:  outcome{Orders: 3, Confirmed: 2, Abandoned: 1, Regions: []tally{{ExactlyOnce: 2, Torn: 1}}},
+func sound() *experimentResults {
+	whole := orderCounts{ExactlyOnce: 2, AbsentUnconfirmed: 1, UnitsSold: 2}
+	return &experimentResults{
+		BatchSizeCosts:     []*batchSizeCost{{WritesPerBatch: 4, Elapsed: [2]latenciesMillis{{2}, {2.1}}, CPU: [2]time.Duration{100, 110}}},
+		NameClaimLatencies: []*nameClaimLatency{{SingleClaimMillis: 80, BatchMillis: 165}},
+		WithAtomicBatches:  orderResults{Orders: 3, Confirmed: 2, Abandoned: 1, CountsByRegion: []orderCounts{whole, whole}},
+		WithPlainBatches:   orderResults{Orders: 3, Confirmed: 2, Abandoned: 1, CountsByRegion: []orderCounts{{ExactlyOnce: 2, PartiallyApplied: 1}}},
 	}
 }
 
 const exactlyOnce = "with atomic batches each order counts exactly once, in every region"
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.WantBroken(t, sound().record(10*time.Millisecond))
+	reporttest.WantBroken(t, sound().buildRecord(10*time.Millisecond))
 	const sizes = "4 lines: an atomic batch without names costs what a plain one does"
 	for _, test := range []struct {
 		want  string
-		spoil func(*findings)
+		spoil func(*experimentResults)
 	}{
-		{exactlyOnce, func(f *findings) { f.Atomic.Regions[1].Sold++ }},
-		{exactlyOnce, func(f *findings) { f.Atomic.Regions = nil }},
-		{"without atomic batches some are doubled or torn", func(f *findings) { f.Plain = f.Atomic }},
-		{"each order that is not abandoned is confirmed within a minute", func(f *findings) { f.Atomic.Confirmed-- }},
-		{sizes, func(f *findings) { f.Sizes[0].Elapsed[1][0] = 2.5 }},
-		{sizes, func(f *findings) { f.Sizes[0].CPU[1] = 125 }},
-		{"a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter", func(f *findings) { f.Names[0].Batch = 171 }},
-		{"all regions converge", func(f *findings) { f.Difference = "they differ" }},
+		{exactlyOnce, func(f *experimentResults) { f.WithAtomicBatches.CountsByRegion[1].UnitsSold++ }},
+		{exactlyOnce, func(f *experimentResults) { f.WithAtomicBatches.CountsByRegion = nil }},
+		{"without atomic batches some are doubled or torn", func(f *experimentResults) { f.WithPlainBatches = f.WithAtomicBatches }},
+		{"each order that is not abandoned is confirmed within a minute", func(f *experimentResults) { f.WithAtomicBatches.Confirmed-- }},
+		{sizes, func(f *experimentResults) { f.BatchSizeCosts[0].Elapsed[1][0] = 2.5 }},
+		{sizes, func(f *experimentResults) { f.BatchSizeCosts[0].CPU[1] = 125 }},
+		{"a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter", func(f *experimentResults) { f.NameClaimLatencies[0].BatchMillis = 171 }},
+		{"all regions converge", func(f *experimentResults) { f.StateDifference = "they differ" }},
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.WantBroken(t, f.record(10*time.Millisecond), test.want)
+		reporttest.WantBroken(t, f.buildRecord(10*time.Millisecond), test.want)
 	}
 }
 
@@ -55,7 +55,7 @@ func TestTally_FindsEachWrongOrder(t *testing.T) {
 		{HandleClaimed: true},
 	} {
 		f := sound()
-		f.Atomic.Regions[1].add(order{confirmed: true}, r)
-		reporttest.WantBroken(t, f.record(10*time.Millisecond), exactlyOnce)
+		f.WithAtomicBatches.CountsByRegion[1].add(order{confirmed: true}, r)
+		reporttest.WantBroken(t, f.buildRecord(10*time.Millisecond), exactlyOnce)
 	}
 }

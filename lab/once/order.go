@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	buyers          = 1000
+	buyerCount      = 1000
 	abandonOneIn    = 20
 	maxAbandonDelay = 300 * time.Millisecond
 	attemptTimeout  = 3 * time.Second // limits one attempt with a plain batch; matches the per-region timeout built into Session.Atomic
@@ -21,31 +21,31 @@ const (
 
 // order is one purchase in the simulated shop, with the outcome that the customer observed.
 type order struct {
-	n              int
-	confirmed      bool
-	abandoned      bool // whether the simulated customer gave up before the order was confirmed
-	calls          int
-	elapsed        time.Duration
-	hitReservation bool  // whether an attempt was refused because an unreachable region had reserved the order's unique name
-	err            error // error of the last attempt
+	number            int
+	confirmed         bool
+	abandoned         bool // whether the simulated customer gave up before the order was confirmed
+	attempts          int
+	elapsed           time.Duration
+	foundNameReserved bool  // whether an attempt was refused because an unreachable region had reserved the order's unique name
+	err               error // error of the last attempt
 }
 
-func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.prefix, what, n) }
+func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.keyPrefix, what, n) }
 
 // placeOrder tries the order o in one region after another, until it is confirmed or the simulated customer gives up.
 func (s *shop) placeOrder(ctx context.Context, o *order) {
 	begun, stay := time.Now(), giveUpAfter
-	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.n)))
+	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.number)))
 	leaves := chance.IntN(abandonOneIn) == 0
 	if leaves {
 		stay = time.Duration(chance.Int64N(int64(maxAbandonDelay)))
 	}
-	ctx, cancel := context.WithCancel(context.WithValue(ctx, orderKey{}, o))
+	ctx, cancel := context.WithCancel(context.WithValue(ctx, orderContextKey{}, o))
 	defer cancel()
 	defer time.AfterFunc(stay, cancel).Stop()
 	for ctx.Err() == nil {
-		o.err = s.attemptOrder(ctx, s.clients[(o.n+o.calls)%len(s.clients)], o.n)
-		if o.calls++; o.err == nil {
+		o.err = s.attemptOrder(ctx, s.clients[(o.number+o.attempts)%len(s.clients)], o.number)
+		if o.attempts++; o.err == nil {
 			o.confirmed = true
 			break
 		}
@@ -62,12 +62,12 @@ func (s *shop) attemptOrder(ctx context.Context, c *client.Client, n int) error 
 	}
 	name, claimant := s.key("order", n), s.key("cart", n)
 	var b client.Batch
-	b.PutProfile(name, map[string]int{"buyer": n % buyers, "units": 1})
+	b.PutProfile(name, map[string]int{"buyer": n % buyerCount, "units": 1})
 	b.Add(s.key("units", n), 1)
 	b.Add(s.key("sold", 0), 1)
-	b.AddTag(s.key("buyer", n%buyers), name)
+	b.AddTag(s.key("buyer", n%buyerCount), name)
 	b.Delete(client.ClassPrefs, s.key("cart", n))
-	if !s.atomic {
+	if !s.usesAtomicBatches {
 		ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 		defer cancel()
 		if _, err := session.Claim(ctx, name, claimant); err != nil {
@@ -91,14 +91,14 @@ func firstError(results []client.Result, err error) error {
 	return err
 }
 
-// orderKey is the context key for the order that is being placed.
-type orderKey struct{}
+// orderContextKey is the context key for the order that is being placed.
+type orderContextKey struct{}
 
-// noteReservation sets hitReservation on the order stored in ctx, if the given attempt was refused because the order's
+// recordIfNameReserved sets foundNameReserved on the order stored in ctx, if the given attempt was refused because the order's
 // handle (unique name) is reserved.
-func noteReservation(ctx context.Context, a client.Attempt) {
-	o, placing := ctx.Value(orderKey{}).(*order)
+func recordIfNameReserved(ctx context.Context, a client.Attempt) {
+	o, placing := ctx.Value(orderContextKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {
-		o.hitReservation = true
+		o.foundNameReserved = true
 	}
 }

@@ -11,43 +11,47 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// maxCostRatio limits the cost of an atomic batch relative to a plain batch. The margin allows for measurement noise.
-const maxCostRatio = 1.2
+// maxAtomicCostRatio limits the cost of an atomic batch relative to a plain batch. The margin allows for measurement noise.
+const maxAtomicCostRatio = 1.2
 
-func (f *findings) record(jitter time.Duration) *report.Record {
+func (f *experimentResults) buildRecord(jitter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "An order counts once",
 		Description: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
 			"One visitor in %d leaves within %v, and repeats nothing from then on.", attemptTimeout, abandonOneIn, maxAbandonDelay),
-		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.Atomic.Confirmed + f.Plain.Confirmed)),
+		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.WithAtomicBatches.Confirmed + f.WithPlainBatches.Confirmed)),
 	}
-	a, wrong := f.Atomic, func(t tally) bool { return t.Duplicated+t.Torn+t.Lost > 0 || t.Sold != int64(t.ExactlyOnce) }
-	r.Group("").Headline().Claim(a.worst().ExactlyOnce > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
-	r.Group("").Headline().ClaimTiming(f.Plain.worst().Duplicated+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
+	a, wrong := f.WithAtomicBatches, func(t orderCounts) bool {
+		return t.Duplicated+t.PartiallyApplied+t.Lost > 0 || t.UnitsSold != int64(t.ExactlyOnce)
+	}
+	r.Group("").Headline().Claim(a.worstRegion().ExactlyOnce > 0 && !slices.ContainsFunc(a.CountsByRegion, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
+	r.Group("").Headline().ClaimTiming(f.WithPlainBatches.worstRegion().Duplicated+f.WithPlainBatches.worstRegion().PartiallyApplied > 0, "without atomic batches some are doubled or torn", "%s", f.WithPlainBatches)
 	r.Claim(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
-		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.ReservedLatency.Count, a.ReservedLatency.Max)))
-	f.addSizes(r)
-	f.addNames(r, jitter)
-	r.Group("").ClaimConverged(f.Difference)
+		cmp.Or(a.ExampleFailure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.LatencyIfNameReserved.Count, a.LatencyIfNameReserved.Max)))
+	f.addBatchSizeResults(r)
+	f.addNameClaimResults(r, jitter)
+	r.Group("").ClaimConverged(f.StateDifference)
 	return r
 }
 
-// worst returns the order counts of the region with the most lost, duplicated or partially applied orders.
-func (o outcome) worst() tally {
-	if len(o.Regions) == 0 {
-		return tally{}
+// worstRegion returns the order counts of the region with the most lost, duplicated or partially applied orders.
+func (o orderResults) worstRegion() orderCounts {
+	if len(o.CountsByRegion) == 0 {
+		return orderCounts{}
 	}
-	return slices.MinFunc(o.Regions, func(a, b tally) int { return cmp.Compare(a.ExactlyOnce+a.Absent, b.ExactlyOnce+b.Absent) })
+	return slices.MinFunc(o.CountsByRegion, func(a, b orderCounts) int {
+		return cmp.Compare(a.ExactlyOnce+a.AbsentUnconfirmed, b.ExactlyOnce+b.AbsentUnconfirmed)
+	})
 }
 
-func (o outcome) String() string {
-	t := o.worst()
-	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Duplicated, t.Torn, t.Lost, t.ExactlyOnce, t.Sold)
+func (o orderResults) String() string {
+	t := o.worstRegion()
+	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Duplicated, t.PartiallyApplied, t.Lost, t.ExactlyOnce, t.UnitsSold)
 }
 
-func (f *findings) orderTables() []report.Table {
+func (f *experimentResults) orderTables() []report.Table {
 	held := report.Table{
 		Caption: "Orders by what a region holds of them in the end. Absent: nothing, and it was not confirmed. Lost: nothing, but it was. Doubled: more than one unit. Torn: some parts only.",
 		Header:  []string{"batches", "region", "once", "absent", "lost", "doubled", "torn", "units sold"},
@@ -56,58 +60,58 @@ func (f *findings) orderTables() []report.Table {
 		Caption: "What visitors saw, and the seconds until an order was confirmed. Repeated: by the shop, beside what the client repeats by itself.",
 		Header:  []string{"batches", "confirmed", "left", "repeated", "p50 s", "p99 s", "longest s"},
 	}
-	for i, o := range []outcome{f.Atomic, f.Plain} {
+	for i, o := range []orderResults{f.WithAtomicBatches, f.WithPlainBatches} {
 		run := []string{"atomic", "plain"}[i]
-		for _, t := range o.Regions {
-			held.Add(run, t.Region, t.ExactlyOnce, t.Absent, t.Lost, t.Duplicated, t.Torn, t.Sold)
+		for _, t := range o.CountsByRegion {
+			held.Add(run, t.Region, t.ExactlyOnce, t.AbsentUnconfirmed, t.Lost, t.Duplicated, t.PartiallyApplied, t.UnitsSold)
 		}
-		observed.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.Max))
+		observed.Add(run, o.Confirmed, o.Abandoned, o.Retried, formatSeconds(o.ConfirmationLatency.Median), formatSeconds(o.ConfirmationLatency.P99), formatSeconds(o.ConfirmationLatency.Max))
 	}
-	return []report.Table{held, observed, f.Atomic.waitsTable()}
+	return []report.Table{held, observed, f.WithAtomicBatches.reservationWaitsTable()}
 }
 
-func (o outcome) waitsTable() report.Table {
+func (o orderResults) reservationWaitsTable() report.Table {
 	t := report.Table{
 		Caption: "Orders that found their name reserved for a region that is away (503), and the seconds until they were confirmed. Lasted: until the fault was healed and the region's process served.",
 		Header:  []string{"fault", "lasted s", "orders that waited", "p50 s", "longest s"},
 	}
 	for _, a := range o.Faults {
-		t.Add(a.Fault, report.Seconds(a.Duration), a.ReservedLatency.Count, seconds(a.ReservedLatency.Median), seconds(a.ReservedLatency.Max))
+		t.Add(a.Fault, report.Seconds(a.Duration), a.LatencyIfNameReserved.Count, formatSeconds(a.LatencyIfNameReserved.Median), formatSeconds(a.LatencyIfNameReserved.Max))
 	}
 	return t
 }
 
-func seconds(s float64) string { return fmt.Sprintf("%.2f", s) }
+func formatSeconds(s float64) string { return fmt.Sprintf("%.2f", s) }
 
-func (f *findings) addSizes(r *report.Record) {
+func (f *experimentResults) addBatchSizeResults(r *report.Record) {
 	t := report.Table{
 		Caption: "Batches without names, one after the other, by turns. Processor time is that of all regions and their databases, until all have applied the batches.",
 		Header:  []string{"lines", "batches of each", "plain p50 ms", "atomic p50 ms", "plain processor ms", "atomic processor ms"},
 	}
-	for _, c := range f.Sizes {
+	for _, c := range f.BatchSizeCosts {
 		n, plain, atomic := len(c.Elapsed[0]), c.Elapsed[0].median(), c.Elapsed[1].median()
-		t.Add(c.Lines, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
+		t.Add(c.WritesPerBatch, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
 		took, cpu := atomic/plain, c.CPU[1].Seconds()/c.CPU[0].Seconds()
-		r.Group(fmt.Sprintf("%d lines: ", c.Lines)).Headline().ClaimTiming(took <= maxCostRatio && cpu <= maxCostRatio,
+		r.Group(fmt.Sprintf("%d lines: ", c.WritesPerBatch)).Headline().ClaimTiming(took <= maxAtomicCostRatio && cpu <= maxAtomicCostRatio,
 			"an atomic batch without names costs what a plain one does", "%.2f times the time, %.2f times the processor time", took, cpu)
-		r.Writes += uint64(2 * n * c.Lines)
+		r.Writes += uint64(2 * n * c.WritesPerBatch)
 	}
 	r.Tables = append(r.Tables, t)
 }
 
-func (f *findings) addNames(r *report.Record, jitter time.Duration) {
+func (f *experimentResults) addNameClaimResults(r *report.Record, jitter time.Duration) {
 	t := report.Table{
 		Caption: "A name of each owner: claimed by itself, and all in a batch of four more lines, by turns.",
 		Header:  []string{"client in", "owners", "slowest claim p50 ms", "batch p50 ms", "times"},
 	}
 	over := 0
-	for _, c := range f.Names {
-		t.Add(c.Region, strings.Join(c.Owners, ", "), fmt.Sprintf("%.0f", c.Claim), fmt.Sprintf("%.0f", c.Batch), fmt.Sprintf("%.2f", c.Batch/c.Claim))
-		if c.Batch > 2*c.Claim+1000*jitter.Seconds() {
+	for _, c := range f.NameClaimLatencies {
+		t.Add(c.ClientRegion, strings.Join(c.OwnerRegions, ", "), fmt.Sprintf("%.0f", c.SingleClaimMillis), fmt.Sprintf("%.0f", c.BatchMillis), fmt.Sprintf("%.2f", c.BatchMillis/c.SingleClaimMillis))
+		if c.BatchMillis > 2*c.SingleClaimMillis+1000*jitter.Seconds() {
 			over++
 		}
 	}
-	times := trend.SummariseBy(f.Names, func(c *handleLatency) float64 { return c.Batch / c.Claim })
+	times := trend.SummariseBy(f.NameClaimLatencies, func(c *nameClaimLatency) float64 { return c.BatchMillis / c.SingleClaimMillis })
 	r.Group("").Headline().ClaimTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
 		"%.2f to %.2f times; longer in %d of %d cases", times.Min, times.Max, over, times.Count)
 	r.Tables = append(r.Tables, t)

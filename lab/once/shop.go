@@ -19,43 +19,43 @@ import (
 // shop is a simulated web shop that places all orders of one run.
 type shop struct {
 	*experiment.World
-	atomic  bool
-	prefix  string           // prefix of all keys
-	clients []*client.Client // one client per region, each of which can fail over to the others
-	orders  []order
-	faults  []outage
-	bar     *progress.Bar
+	usesAtomicBatches bool
+	keyPrefix         string           // prefix of all keys
+	clients           []*client.Client // one client per region, each of which can fail over to the others
+	orders            []order
+	faults            []outage
+	bar               *progress.Bar
 }
 
 // runOrders injects a series of faults, places an equal share of the orders during each, and checks the final state of
 // every order.
-func runOrders(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
-	s := &shop{World: w, atomic: atomic, orders: make([]order, w.Int("orders"))}
+func runOrders(ctx context.Context, w *experiment.World, atomic bool) (orderResults, error) {
+	s := &shop{World: w, usesAtomicBatches: atomic, orders: make([]order, w.Int("orders"))}
 	if !atomic {
-		s.prefix = "plain-"
+		s.keyPrefix = "plain-"
 	}
 	defer s.close()
-	if err := s.open(ctx); err != nil {
-		return outcome{}, err
+	if err := s.connectAndFillCarts(ctx); err != nil {
+		return orderResults{}, err
 	}
-	s.bar = progress.Start(w.Out(), s.prefix+"orders", len(s.orders))
+	s.bar = progress.Start(w.Out(), s.keyPrefix+"orders", len(s.orders))
 	defer s.bar.End()
 	for i, faults := 0, 4*w.Int("rounds"); i < faults; i++ {
 		if err := s.placeOrdersDuringFault(ctx, i, s.orders[i*len(s.orders)/faults:(i+1)*len(s.orders)/faults]); err != nil {
-			return outcome{}, err
+			return orderResults{}, err
 		}
 	}
 	return s.checkOrders(ctx)
 }
 
-// open makes the clients, fills a cart for each order, and waits until all regions have the carts.
-func (s *shop) open(ctx context.Context) error {
+// connectAndFillCarts makes the clients, fills a cart for each order, and waits until all regions have the carts.
+func (s *shop) connectAndFillCarts(ctx context.Context) error {
 	var addresses []string
 	for _, name := range s.Topology.RegionNames() {
 		addresses = append(addresses, s.Topology.URLs()[name])
 	}
 	for i := range addresses {
-		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: noteReservation})
+		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: recordIfNameReserved})
 		if err != nil {
 			return err
 		}
@@ -65,7 +65,7 @@ func (s *shop) open(ctx context.Context) error {
 	for from := 0; from < len(s.orders) && err == nil; from += 1000 {
 		var carts client.Batch
 		for n := from; n < min(from+1000, len(s.orders)); n++ {
-			s.orders[n].n = n
+			s.orders[n].number = n
 			carts.PatchPrefs(s.key("cart", n), map[string]int{"units": 1})
 		}
 		err = firstError(session.Do(ctx, &carts))
@@ -109,7 +109,7 @@ func (s *shop) placeOrdersDuringFault(ctx context.Context, i int, orders []order
 		})
 	}
 	err = all.Wait()
-	away.ReservedLatency = summariseOrders(orders).ReservedLatency
+	away.LatencyIfNameReserved = summariseOrders(orders).LatencyIfNameReserved
 	s.faults = append(s.faults, away)
 	return err
 }
@@ -139,7 +139,7 @@ func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 // region served again.
 func (s *shop) injectAndHeal(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
-	s.bar.Printf("%sorders: %s", s.prefix, fault.Name)
+	s.bar.Printf("%sorders: %s", s.keyPrefix, fault.Name)
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return 0, err
 	}
