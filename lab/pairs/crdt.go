@@ -40,7 +40,7 @@ func CRDT() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				classes := workload.MergeableClasses()
-				f, err := runPairs(ctx, w, conflict.Config{
+				f, err := runConflictingWrites(ctx, w, conflict.Config{
 					KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
 				}, classes, withoutFault)
 				if err != nil {
@@ -52,7 +52,7 @@ func CRDT() experiment.Experiment {
 	}
 }
 
-func crdtRecord(f *Finding) *report.Record {
+func crdtRecord(f *ConflictResults) *report.Record {
 	r := &report.Record{
 		Title: "What every class keeps of conflicting writes",
 		Description: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
@@ -62,13 +62,13 @@ func crdtRecord(f *Finding) *report.Record {
 		Charts:  []report.Chart{f.chart()},
 	}
 	classes := outcomeTable("", "class")
-	for _, o := range f.Pairs {
-		r.Writes += o.writes()
-		classes.Add(o.Config.Class, o.cells())
-		o.claim(r.Group(o.Config.Class.String() + ": ").Class(o.Config.Class))
+	for _, o := range f.ByClass {
+		r.Writes += o.writeCount()
+		classes.Add(o.Config.Class, o.tableCells())
+		o.addAssertions(r.Group(o.Config.Class.String() + ": ").Class(o.Config.Class))
 	}
 	r.Tables = []report.Table{classes, f.sampleTable()}
-	f.claim(r.Group(""))
+	f.addAssertions(r.Group(""))
 	return r
 }
 
@@ -77,20 +77,20 @@ const sampleRows = 10
 
 // sampleTable lists the first few pairs of conflicting writes. Each row shows which write the last-writer-wins profile
 // lost, and the final value in each data class.
-func (f *Finding) sampleTable() report.Table {
+func (f *ConflictResults) sampleTable() report.Table {
 	t := report.Table{
 		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", sampleRows),
 		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.ClassNames(workload.MergeableClasses())...),
 	}
-	verdicts := f.Pairs[0].Verdicts
+	verdicts := f.ByClass[0].Verdicts
 	for i := range verdicts[:min(sampleRows, len(verdicts))] {
 		v := &verdicts[i]
 		row := []string{v.Pair.Key}
 		for _, side := range v.Pair.Writes {
 			row = append(row, fmt.Sprintf("%s, +%d", side.UniqueValue, side.Increment))
 		}
-		row = append(row, lostWrites(v))
-		for _, n := range f.Pairs {
+		row = append(row, formatLostWrites(v))
+		for _, n := range f.ByClass {
 			if len(n.Verdicts) > i && len(n.Verdicts[i].RegionValues) > 0 {
 				row = append(row, n.Verdicts[i].RegionValues[0])
 			}
@@ -100,8 +100,8 @@ func (f *Finding) sampleTable() report.Table {
 	return t
 }
 
-// lostWrites formats the writes of a pair that were acknowledged but did not survive.
-func lostWrites(v *conflict.PairVerdict) string {
+// formatLostWrites formats the writes of a pair that were acknowledged but did not survive.
+func formatLostWrites(v *conflict.PairVerdict) string {
 	var gone []string
 	for side, s := range v.Pair.Writes {
 		if v.Outcome[side] == measure.OK && !v.WriteSurvived[side] {
@@ -115,9 +115,9 @@ func lostWrites(v *conflict.PairVerdict) string {
 const curvePoints = 100
 
 // chart plots, for each data class, the cumulative number of conflicting write pairs of which one write was lost.
-func (f *Finding) chart() report.Chart {
+func (f *ConflictResults) chart() report.Chart {
 	c := report.Chart{Title: "Pairs that lost a write, of the same pairs", X: report.Axis{Label: "pairs"}, Y: report.Axis{Label: "lost one"}}
-	for _, n := range f.Pairs {
+	for _, n := range f.ByClass {
 		curve := report.Curve{Name: n.Config.Class.String(), Points: []report.XY{{}}}
 		lost := 0
 		for k := range n.Verdicts {

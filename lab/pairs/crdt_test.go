@@ -11,10 +11,10 @@ import (
 
 // kept is what the classes keep if everything is as it should be: profiles one write of
 // each pair, the others both.
-func kept() *Finding {
-	f := &Finding{}
+func kept() *ConflictResults {
+	f := &ConflictResults{}
 	for _, class := range workload.MergeableClasses() {
-		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
+		p := ClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
 		for i := range p.PairCount {
 			v := conflict.PairVerdict{RegionValues: []string{"x"}, WriteSurvived: [2]bool{class != workload.Profile, true}}
 			v.Pair.Key, v.Pair.Writes = "k", [2]conflict.ConflictingWrite{{UniqueValue: "us-1"}, {UniqueValue: "eu-1"}}
@@ -24,23 +24,25 @@ func kept() *Finding {
 				p.Ledger.LostToConcurrentWrite++
 			}
 		}
-		f.Pairs = append(f.Pairs, p)
+		f.ByClass = append(f.ByClass, p)
 	}
 	return f
 }
 
 func TestCRDT_Claims(t *testing.T) {
 	reporttest.WantBroken(t, crdtRecord(kept()))
-	for want, spoil := range map[string]func(*Finding){
-		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].FailedVerdicts = make([]conflict.PairVerdict, 1) },
-		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].PairsWithLostWrite, f.Pairs[0].Ledger.LostToConcurrentWrite = 180, 180 },
-		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].AcknowledgedPairs = 197 },
-		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].PairsWithLostWrite = 1 },
-		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].PairsWithLostWrite = 1 },
-		"a loss that was planted in each class is found":                                            func(f *Finding) { f.Pairs[3].SelfTestPassed = false },
-		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *Finding) { f.Pairs[4].FailedVerdicts = make([]conflict.PairVerdict, 1) },
-		"text: no write is lost":                                                                    func(f *Finding) { f.Pairs[4].PairsWithLostWrite = 1 },
-		"all regions converge":                                                                      func(f *Finding) { f.Difference = "they differ" },
+	for want, spoil := range map[string]func(*ConflictResults){
+		"profile: all regions agree on every pair, and show nothing twice": func(f *ConflictResults) { f.ByClass[0].FailedVerdicts = make([]conflict.PairVerdict, 1) },
+		"profile: nearly every pair was a conflict, and lost one write": func(f *ConflictResults) {
+			f.ByClass[0].PairsWithLostWrite, f.ByClass[0].Ledger.LostToConcurrentWrite = 180, 180
+		},
+		"counter: all regions agree on every pair, and show nothing twice":                          func(f *ConflictResults) { f.ByClass[1].AcknowledgedPairs = 197 },
+		"counter: no write is lost":                                                                 func(f *ConflictResults) { f.ByClass[1].PairsWithLostWrite = 1 },
+		"tags: no write is lost":                                                                    func(f *ConflictResults) { f.ByClass[2].PairsWithLostWrite = 1 },
+		"a loss that was planted in each class is found":                                            func(f *ConflictResults) { f.ByClass[3].SelfTestPassed = false },
+		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *ConflictResults) { f.ByClass[4].FailedVerdicts = make([]conflict.PairVerdict, 1) },
+		"text: no write is lost":                                                                    func(f *ConflictResults) { f.ByClass[4].PairsWithLostWrite = 1 },
+		"all regions converge":                                                                      func(f *ConflictResults) { f.StateDifference = "they differ" },
 	} {
 		f := kept()
 		spoil(f)

@@ -51,12 +51,12 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 	}
 	var measured []Scenario
 	for i, s := range chosen {
-		err := l.WithWorld(ctx, s.world(l.BaseTopology()), func(w *experiment.World) (err error) {
+		err := l.WithWorld(ctx, s.adaptTopology(l.BaseTopology()), func(w *experiment.World) (err error) {
 			l.Logf("%d of %d: %s", i+1, len(chosen), s.Name)
-			s.Finding, err = runPairs(ctx, w, conflict.Config{
+			s.ConflictResults, err = runConflictingWrites(ctx, w, conflict.Config{
 				// With -running, several scenarios share one world, so each needs its own keys.
-				KeyPrefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
-				PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate"), SecondWriteDelay: s.Gap, CausallyOrdered: s.Causal, WriterRegions: []string{"us", skewedRegion},
+				KeyPrefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.ClockSkew, s.GapBetweenWrites, s.CausallyOrdered)),
+				PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate"), SecondWriteDelay: s.GapBetweenWrites, CausallyOrdered: s.CausallyOrdered, WriterRegions: []string{"us", skewedRegion},
 			}, []workload.DataClass{workload.Profile}, withoutFault)
 			measured = append(measured, s)
 			return err
@@ -70,13 +70,13 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 
 // Scenario is one combination of clock mode, clock skew and timing of the two writes, with its result.
 type Scenario struct {
-	Name      string        `json:"name"`
-	ClockMode string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
-	Skew      time.Duration `json:"skew_ns"`
-	Gap       time.Duration `json:"gap_ns"`
-	Causal    bool          `json:"seen"` // whether the second client sees the first write before making its own
+	Name             string        `json:"name"`
+	ClockMode        string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
+	ClockSkew        time.Duration `json:"skew_ns"`
+	GapBetweenWrites time.Duration `json:"gap_ns"`
+	CausallyOrdered  bool          `json:"seen"` // whether the second client sees the first write before making its own
 
-	*Finding
+	*ConflictResults
 }
 
 // skewedRegion is the region whose clock is skewed.
@@ -89,12 +89,12 @@ func scenarios() []Scenario {
 	return []Scenario{
 		{Name: "at once, hybrid clocks", ClockMode: "hlc"},
 		{Name: "at once, wall clocks", ClockMode: "wall"},
-		{Name: "one after the other, hybrid clocks", ClockMode: "hlc", Gap: gap},
-		{Name: "one after the other, wall clocks", ClockMode: "wall", Gap: gap},
-		{Name: "the same, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", Gap: gap, Skew: skew},
-		{Name: "the same, eu 200 ms behind, wall clocks", ClockMode: "wall", Gap: gap, Skew: skew},
-		{Name: "after reading the first, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", Causal: true, Skew: skew},
-		{Name: "after reading the first, eu 200 ms behind, wall clocks", ClockMode: "wall", Causal: true, Skew: skew},
+		{Name: "one after the other, hybrid clocks", ClockMode: "hlc", GapBetweenWrites: gap},
+		{Name: "one after the other, wall clocks", ClockMode: "wall", GapBetweenWrites: gap},
+		{Name: "the same, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", GapBetweenWrites: gap, ClockSkew: skew},
+		{Name: "the same, eu 200 ms behind, wall clocks", ClockMode: "wall", GapBetweenWrites: gap, ClockSkew: skew},
+		{Name: "after reading the first, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", CausallyOrdered: true, ClockSkew: skew},
+		{Name: "after reading the first, eu 200 ms behind, wall clocks", ClockMode: "wall", CausallyOrdered: true, ClockSkew: skew},
 	}
 }
 
@@ -113,12 +113,12 @@ func selectScenarios(numbers []int) (chosen []Scenario, err error) {
 	return chosen, nil
 }
 
-// world returns a copy of t with the scenario's clock settings.
-func (s Scenario) world(t *topology.Topology) *topology.Topology {
+// adaptTopology returns a copy of t with the scenario's clock settings.
+func (s Scenario) adaptTopology(t *topology.Topology) *topology.Topology {
 	world := *t
 	world.Clock = topology.Clock{Mode: s.ClockMode, Skew: maps.Clone(t.Clock.Skew)}
-	if s.Skew != 0 {
-		world.Clock.Skew = map[string]time.Duration{skewedRegion: s.Skew}
+	if s.ClockSkew != 0 {
+		world.Clock.Skew = map[string]time.Duration{skewedRegion: s.ClockSkew}
 	}
 	return &world
 }
@@ -135,13 +135,13 @@ func lwwRecord(scenes []Scenario) *report.Record {
 	t := outcomeTable("", "scene")
 	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
 	for i, s := range scenes {
-		o := s.Pairs[0]
-		r.Writes += o.writes()
-		t.Add(s.Name, o.cells())
+		o := s.ByClass[0]
+		r.Writes += o.writeCount()
+		t.Add(s.Name, o.tableCells())
 		of := r.Group(s.Name + ": ")
-		o.claim(of)
-		s.claim(of)
-		s.claimOrder(of.Headline())
+		o.addAssertions(of)
+		s.addAssertions(of)
+		s.assertWinningWrite(of.Headline())
 		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.LostWrites())})
 		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWriteWins)})
 	}
@@ -150,14 +150,14 @@ func lwwRecord(scenes []Scenario) *report.Record {
 	return r
 }
 
-// claimOrder asserts which of two conflicting writes, the older or the newer, wins with the scenario's clocks.
-func (s Scenario) claimOrder(of report.ClaimGroup) {
-	switch o := s.Pairs[0]; {
-	case s.Causal && s.ClockMode == "hlc":
+// assertWinningWrite asserts which of two conflicting writes, the older or the newer, wins with the scenario's clocks.
+func (s Scenario) assertWinningWrite(of report.ClaimGroup) {
+	switch o := s.ByClass[0]; {
+	case s.CausallyOrdered && s.ClockMode == "hlc":
 		of.Claim(o.OlderWriteWins == 0 && o.Ledger.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
-	case s.Skew != 0:
+	case s.ClockSkew != 0:
 		of.ClaimTiming(o.OlderWriteWins > 0, "some older writes beat newer ones", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
-	case s.Gap > 0:
+	case s.GapBetweenWrites > 0:
 		of.Claim(o.OlderWriteWins == 0 && o.SequentialPairs > 0, "no older write beats a newer one", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	}
 }

@@ -10,18 +10,18 @@ import (
 
 // sound is what a scene leads to if everything is as it should be.
 func sound(s Scenario) Scenario {
-	o := Outcome{
-		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, CausallyOrdered: s.Causal}, PairCount: 100, AcknowledgedPairs: 100, PairsWithLostWrite: 100, SequentialPairs: 90},
+	o := ClassOutcome{
+		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, CausallyOrdered: s.CausallyOrdered}, PairCount: 100, AcknowledgedPairs: 100, PairsWithLostWrite: 100, SequentialPairs: 90},
 		Ledger:         conflict.OverwriteCounts{LostToConcurrentWrite: 100},
 		SelfTestPassed: true,
 	}
 	switch {
-	case s.Causal && s.ClockMode == "hlc":
+	case s.CausallyOrdered && s.ClockMode == "hlc":
 		o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 100}
-	case s.Skew != 0:
+	case s.ClockSkew != 0:
 		o.OlderWriteWins = 45
 	}
-	s.Finding = &Finding{Pairs: []Outcome{o}}
+	s.ConflictResults = &ConflictResults{ByClass: []ClassOutcome{o}}
 	return s
 }
 
@@ -39,24 +39,24 @@ func TestLWW_Claims(t *testing.T) {
 	for _, test := range []struct {
 		scene Scenario
 		want  string
-		spoil func(*Outcome)
+		spoil func(*ClassOutcome)
 	}{
-		{atOnce, same, func(o *Outcome) { o.FailedVerdicts = make([]conflict.PairVerdict, 1) }},
-		{atOnce, same, func(o *Outcome) { o.AcknowledgedPairs = 98 }},
-		{atOnce, recorded, func(o *Outcome) { o.PairsWithLostWrite-- }},
-		{atOnce, recorded, func(o *Outcome) { o.Ledger.CausallySuperseded++ }},
-		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) {
+		{atOnce, same, func(o *ClassOutcome) { o.FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{atOnce, same, func(o *ClassOutcome) { o.AcknowledgedPairs = 98 }},
+		{atOnce, recorded, func(o *ClassOutcome) { o.PairsWithLostWrite-- }},
+		{atOnce, recorded, func(o *ClassOutcome) { o.Ledger.CausallySuperseded++ }},
+		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *ClassOutcome) {
 			o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 6, LostToConcurrentWrite: 94}
 		}},
-		{atOnce, "a loss that was planted in each class is found", func(o *Outcome) { o.SelfTestPassed = false }},
-		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWriteWins = 1 }},
-		{after, "no older write beats a newer one", func(o *Outcome) { o.SequentialPairs = 0 }},
-		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWriteWins = 0 }},
-		{seen, "the causally later write wins", func(o *Outcome) { o.OlderWriteWins = 1 }},
-		{seen, "the causally later write wins", func(o *Outcome) { o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 99, LostToClockSkew: 1} }},
+		{atOnce, "a loss that was planted in each class is found", func(o *ClassOutcome) { o.SelfTestPassed = false }},
+		{after, "no older write beats a newer one", func(o *ClassOutcome) { o.OlderWriteWins = 1 }},
+		{after, "no older write beats a newer one", func(o *ClassOutcome) { o.SequentialPairs = 0 }},
+		{skewed, "some older writes beat newer ones", func(o *ClassOutcome) { o.OlderWriteWins = 0 }},
+		{seen, "the causally later write wins", func(o *ClassOutcome) { o.OlderWriteWins = 1 }},
+		{seen, "the causally later write wins", func(o *ClassOutcome) { o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 99, LostToClockSkew: 1} }},
 	} {
 		s := sound(test.scene)
-		test.spoil(&s.Pairs[0])
+		test.spoil(&s.ByClass[0])
 		reporttest.WantBroken(t, lwwRecord([]Scenario{s}), test.scene.Name+": "+test.want)
 	}
 }
@@ -64,26 +64,26 @@ func TestLWW_Claims(t *testing.T) {
 // A write without a response may be gone or not.
 func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 	s := sound(scenarios()[0])
-	s.Pairs[0].UnknownOutcomeWrites, s.Pairs[0].PairsWithLostWrite = 1, 99
+	s.ByClass[0].UnknownOutcomeWrites, s.ByClass[0].PairsWithLostWrite = 1, 99
 	reporttest.WantBroken(t, lwwRecord([]Scenario{s}))
 }
 
 // nothing is a finding of what was not measured.
-func nothing(classes ...workload.DataClass) *Finding {
-	f := &Finding{Difference: "?"}
+func nothing(classes ...workload.DataClass) *ConflictResults {
+	f := &ConflictResults{StateDifference: "?"}
 	for _, class := range classes {
-		f.Pairs = append(f.Pairs, Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}}})
+		f.ByClass = append(f.ByClass, ClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}}})
 	}
 	return f
 }
 
 func TestRecords_OfNothingHoldNothing(t *testing.T) {
 	for _, s := range scenarios() {
-		s.Finding = nothing(workload.Profile)
+		s.ConflictResults = nothing(workload.Profile)
 		reporttest.WantAllBroken(t, lwwRecord([]Scenario{s}))
 	}
 	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.MergeableClasses()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{Relay: relay, Finding: nothing(workload.MergeableClasses()...)}}, silence))
+		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{RelayEnabled: relay, ConflictResults: nothing(workload.MergeableClasses()...)}}, silence))
 	}
 }

@@ -25,23 +25,23 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Finding holds the results of sending the same pairs of conflicting writes (same keys, regions and timing) to several
+// ConflictResults holds the results of sending the same pairs of conflicting writes (same keys, regions and timing) to several
 // data classes.
-type Finding struct {
-	Pairs      []Outcome `json:"pairs"`
-	Difference string    `json:"difference"` // how the regions' final states differ; empty if they are equal
+type ConflictResults struct {
+	ByClass         []ClassOutcome `json:"pairs"`
+	StateDifference string         `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// Outcome holds the results of the conflicting writes to one data class.
-type Outcome struct {
+// ClassOutcome holds the results of the conflicting writes to one data class.
+type ClassOutcome struct {
 	*conflict.Report
 	Ledger         conflict.OverwriteCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
 	SelfTestPassed bool                     `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
-// runPairs sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
+// runConflictingWrites sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
 // The callback during must call its argument send, and may inject a fault around that call.
-func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, during func(send func()) error) (*Finding, error) {
+func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, during func(send func()) error) (*ConflictResults, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.RegionEndpoints(w.Topology)
 	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))
 	for i, class := range classes {
@@ -64,16 +64,16 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 	if err != nil {
 		return nil, err
 	}
-	f := &Finding{Difference: w.StateDifference(ctx), Pairs: make([]Outcome, len(runs))}
+	f := &ConflictResults{StateDifference: w.StateDifference(ctx), ByClass: make([]ClassOutcome, len(runs))}
 	for i, run := range runs {
-		if err := f.Pairs[i].check(ctx, run, shots[i]); err != nil {
+		if err := f.ByClass[i].check(ctx, run, shots[i]); err != nil {
 			return nil, err
 		}
 	}
 	return f, nil
 }
 
-func (o *Outcome) check(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
+func (o *ClassOutcome) check(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
 	if o.Report, err = run.Check(ctx, shots); err != nil {
 		return err
 	}
@@ -90,21 +90,21 @@ func withoutFault(send func()) error {
 	return nil
 }
 
-// writes returns the number of writes sent, excluding those with an unknown outcome.
-func (o Outcome) writes() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
+// writeCount returns the number of writes sent, excluding those with an unknown outcome.
+func (o ClassOutcome) writeCount() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
 
 // outcomeTable returns an empty table with the given leading columns, followed by those of ClassOutcome.tableCells.
 func outcomeTable(caption string, columns ...string) report.Table {
 	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "lost by the ledgers", "of these by clock skew", "no response", "differ")}
 }
 
-// cells returns the outcome as cells for an outcomeTable.
-func (o Outcome) cells() []any {
+// tableCells returns the outcome as cells for an outcomeTable.
+func (o ClassOutcome) tableCells() []any {
 	return []any{o.PairCount, o.AcknowledgedPairs, o.PairsWithLostWrite, o.OlderWriteWins, o.Ledger.LostWrites(), o.Ledger.LostToClockSkew, o.UnknownOutcomeWrites, len(o.FailedVerdicts)}
 }
 
-// claim asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
-func (o Outcome) claim(of report.ClaimGroup) {
+// addAssertions asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
+func (o ClassOutcome) addAssertions(of report.ClaimGroup) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
@@ -122,16 +122,16 @@ func (o Outcome) claim(of report.ClaimGroup) {
 	}
 }
 
-// claim asserts that the checker passed its self-test for every data class, and that the regions converged.
-func (f *Finding) claim(of report.ClaimGroup) {
+// addAssertions asserts that the checker passed its self-test for every data class, and that the regions converged.
+func (f *ConflictResults) addAssertions(of report.ClaimGroup) {
 	var missed []string
-	for _, o := range f.Pairs {
+	for _, o := range f.ByClass {
 		if !o.SelfTestPassed {
 			missed = append(missed, o.Config.Class.String())
 		}
 	}
-	of.Claim(len(missed) == 0 && len(f.Pairs) > 0, "a loss that was planted in each class is found", "%s", cmp.Or(strings.Join(missed, ", "), "none")+" was missed")
-	of.Headline().ClaimConverged(f.Difference)
+	of.Claim(len(missed) == 0 && len(f.ByClass) > 0, "a loss that was planted in each class is found", "%s", cmp.Or(strings.Join(missed, ", "), "none")+" was missed")
+	of.Headline().ClaimConverged(f.StateDifference)
 }
 
 // keyPrefix returns the key prefix for the given name and the run's seed.

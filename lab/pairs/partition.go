@@ -52,18 +52,18 @@ func Partition() experiment.Experiment {
 	}
 }
 
-// sides names the two regions that are partitioned from each other.
-var sides = [2]string{"us", "eu"}
+// partitionedRegions names the two regions that are partitioned from each other.
+var partitionedRegions = [2]string{"us", "eu"}
 
 // PartitionResult holds the measurements of one partition.
 type PartitionResult struct {
-	Relay           bool             `json:"relay"`
+	RelayEnabled    bool             `json:"relay"`
 	Duration        time.Duration    `json:"cut_ns"`
 	Backlog         [2]uint64        `json:"behind_entries"` // for each side of the partition, how many of the other side's log entries it lacked when the link healed
 	BacklogAge      [2]time.Duration `json:"late_ns"`        // estimated age of each side's oldest missing entry
 	ConvergenceTime time.Duration    `json:"converged_ns"`   // time from healing until replication finished
 	Samples         []BacklogSample  `json:"course"`
-	*Finding
+	*ConflictResults
 }
 
 // BacklogSample records, at one moment, how many log entries each side of the partition is missing from the other side.
@@ -74,12 +74,12 @@ type BacklogSample struct {
 
 // measurePartition sends conflicting writes during a partition. The world must have no other load.
 func measurePartition(ctx context.Context, w *experiment.World) (f *PartitionResult, err error) {
-	f = &PartitionResult{Relay: w.Topology.Relay.Enabled, Duration: w.Duration("cut")}
+	f = &PartitionResult{RelayEnabled: w.Topology.Relay.Enabled, Duration: w.Duration("cut")}
 	classes := workload.MergeableClasses()
 	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
-	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Duration, f.Relay)
-	f.Finding, err = runPairs(ctx, w, conflict.Config{
-		KeyPrefix: keyPrefix(w, "split"), PairsPerSecond: rate, PairCount: max(1, int(rate*f.Duration.Seconds())), WriterRegions: sides[:],
+	w.Logf("%s and %s are cut off from each other for %v, relay %t", partitionedRegions[0], partitionedRegions[1], f.Duration, f.RelayEnabled)
+	f.ConflictResults, err = runConflictingWrites(ctx, w, conflict.Config{
+		KeyPrefix: keyPrefix(w, "split"), PairsPerSecond: rate, PairCount: max(1, int(rate*f.Duration.Seconds())), WriterRegions: partitionedRegions[:],
 	}, classes, func(send func()) error { return f.partitionDuring(ctx, w, send) })
 	return f, err
 }
@@ -91,8 +91,8 @@ func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.Wor
 		return err
 	}
 	network := links.Open(w.Topology)
-	defer network.Heal(context.WithoutCancel(ctx), sides[0], sides[1])
-	if err := network.Partition(ctx, sides[0], sides[1], links.BothWays, links.Refuse); err != nil {
+	defer network.Heal(context.WithoutCancel(ctx), partitionedRegions[0], partitionedRegions[1])
+	if err := network.Partition(ctx, partitionedRegions[0], partitionedRegions[1], links.BothWays, links.Refuse); err != nil {
 		return err
 	}
 	begun := time.Now()
@@ -107,12 +107,12 @@ func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.Wor
 	if err != nil {
 		return err
 	}
-	for i := range sides { // estimate the backlog's age from the rate at which the log grew
-		written := before[1-i].Missing(meter.FilterByRegion(now[1-i], sides[1-i]))
+	for i := range partitionedRegions { // estimate the backlog's age from the rate at which the log grew
+		written := before[1-i].Missing(meter.FilterByRegion(now[1-i], partitionedRegions[1-i]))
 		f.Backlog[i] = now.backlog(i)
 		f.BacklogAge[i] = time.Duration(float64(f.Duration) * float64(f.Backlog[i]) / float64(max(written, 1)))
 	}
-	if err := network.Heal(ctx, sides[0], sides[1]); err != nil {
+	if err := network.Heal(ctx, partitionedRegions[0], partitionedRegions[1]); err != nil {
 		return err
 	}
 	f.ConvergenceTime, err = w.AwaitReplication(ctx)
@@ -123,7 +123,7 @@ func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.Wor
 type appliedVectors [2]crdt.Vector
 
 func readVectors(w *experiment.World) (a appliedVectors, err error) {
-	for i, side := range sides {
+	for i, side := range partitionedRegions {
 		if a[i], err = w.AppliedVector(side); err != nil {
 			return a, err
 		}
@@ -133,7 +133,7 @@ func readVectors(w *experiment.World) (a appliedVectors, err error) {
 
 // backlog returns how many log entries the given side of the partition (0 or 1) has yet to apply from the other side.
 func (a appliedVectors) backlog(side int) uint64 {
-	return a[side].Missing(meter.FilterByRegion(a[1-side], sides[1-side]))
+	return a[side].Missing(meter.FilterByRegion(a[1-side], partitionedRegions[1-side]))
 }
 
 // maxConvergenceTime is how long replication may take to finish after the link heals.
@@ -152,15 +152,15 @@ func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.
 	times := report.Table{Header: []string{"relay", "cut", "us lacks of eu", "eu lacks of us", "which is about", "converged after s"}}
 	classes := outcomeTable("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
 	for _, f := range cuts {
-		relay := report.OnOff(f.Relay)
+		relay := report.OnOff(f.RelayEnabled)
 		times.Add(relay, f.Duration, f.Backlog[0], f.Backlog[1], f.formatBacklogAge(), report.Seconds(f.ConvergenceTime))
-		for _, o := range f.Pairs {
-			r.Writes += o.writes()
-			classes.Add(relay, o.Config.Class, o.cells())
-			o.claim(r.Group(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
+		for _, o := range f.ByClass {
+			r.Writes += o.writeCount()
+			classes.Add(relay, o.Config.Class, o.tableCells())
+			o.addAssertions(r.Group(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
 		}
 		r.Charts = append(r.Charts, f.chart())
-		f.claimPartition(r.Group("relay "+relay+": "), relayAfter)
+		f.addPartitionAssertions(r.Group("relay "+relay+": "), relayAfter)
 	}
 	r.Tables = []report.Table{times, classes}
 	return r
@@ -170,30 +170,30 @@ func (f *PartitionResult) formatBacklogAge() string {
 	return fmt.Sprintf("%.1f and %.1f s", f.BacklogAge[0].Seconds(), f.BacklogAge[1].Seconds())
 }
 
-func (f *PartitionResult) claimPartition(of report.ClaimGroup, relayAfter time.Duration) {
+func (f *PartitionResult) addPartitionAssertions(of report.ClaimGroup, relayAfter time.Duration) {
 	fired, acknowledged := 0, 0
-	for _, o := range f.Pairs {
+	for _, o := range f.ByClass {
 		fired, acknowledged = fired+o.PairCount, acknowledged+o.AcknowledgedPairs
 	}
 	of.Headline().Claim(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
-	if f.Relay {
+	if f.RelayEnabled {
 		of.ClaimTiming(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
 	} else {
 		of.ClaimTiming(f.Duration > 0 && min(f.BacklogAge[0], f.BacklogAge[1]) >= f.Duration*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.formatBacklogAge(), f.Duration)
 	}
 	of.Headline().ClaimTiming(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
-	f.claim(of)
+	f.addAssertions(of)
 }
 
 // chart plots each side's backlog over time.
 func (f *PartitionResult) chart() report.Chart {
 	c := report.Chart{
-		Title: fmt.Sprintf("What each side lacks of the other's log, relay %s", report.OnOff(f.Relay)),
+		Title: fmt.Sprintf("What each side lacks of the other's log, relay %s", report.OnOff(f.RelayEnabled)),
 		X:     report.Axis{Label: "seconds since the cut"}, Y: report.Axis{Label: "entries"},
 	}
 	most := uint64(0)
-	for i, side := range sides {
-		curve := report.Curve{Name: side + " of " + sides[1-i], Points: []report.XY{{}}}
+	for i, side := range partitionedRegions {
+		curve := report.Curve{Name: side + " of " + partitionedRegions[1-i], Points: []report.XY{{}}}
 		for _, m := range f.Samples {
 			curve.Points = append(curve.Points, report.XY{X: m.At.Seconds(), Y: float64(m.Backlog[i])})
 			most = max(most, m.Backlog[i])

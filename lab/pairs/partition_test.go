@@ -14,10 +14,10 @@ const silence = 5 * time.Second
 // cut is one after which everything is as it should be.
 func cut(relay bool) *PartitionResult {
 	f := &PartitionResult{
-		Relay: relay, Duration: time.Minute, ConvergenceTime: time.Second, Backlog: [2]uint64{900, 800},
-		BacklogAge: [2]time.Duration{time.Minute, time.Minute},
-		Samples:    []BacklogSample{{At: 30 * time.Second, Backlog: [2]uint64{400, 500}}, {At: 61 * time.Second}},
-		Finding:    kept(),
+		RelayEnabled: relay, Duration: time.Minute, ConvergenceTime: time.Second, Backlog: [2]uint64{900, 800},
+		BacklogAge:      [2]time.Duration{time.Minute, time.Minute},
+		Samples:         []BacklogSample{{At: 30 * time.Second, Backlog: [2]uint64{400, 500}}, {At: 61 * time.Second}},
+		ConflictResults: kept(),
 	}
 	if relay {
 		f.BacklogAge = [2]time.Duration{6 * time.Second, 7 * time.Second}
@@ -34,17 +34,17 @@ func TestPartition_Claims(t *testing.T) {
 		want  string
 		spoil func(*PartitionResult)
 	}{
-		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[0].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
-		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Ledger.LostToConcurrentWrite-- }},
-		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.Pairs[1].PairsWithLostWrite = 1 }},
-		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[2].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
-		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.Pairs[3].AcknowledgedPairs-- }},
+		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.ByClass[0].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.ByClass[0].Ledger.LostToConcurrentWrite-- }},
+		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.ByClass[1].PairsWithLostWrite = 1 }},
+		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.ByClass[2].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.ByClass[3].AcknowledgedPairs-- }},
 		{false, "relay off: neither side receives the other's writes", func(f *PartitionResult) { f.BacklogAge[1] = 50 * time.Second }},
 		{true, "relay on: neither side is behind by more than 8s", func(f *PartitionResult) { f.BacklogAge[0] = 9 * time.Second }},
 		{true, "relay on: all regions converge within 3 s of healing", func(f *PartitionResult) { f.ConvergenceTime = 4 * time.Second }},
 		{true, "relay on: all regions converge within 3 s of healing", func(f *PartitionResult) { f.ConvergenceTime = 0 }},
-		{true, "relay on: a loss that was planted in each class is found", func(f *PartitionResult) { f.Pairs[2].SelfTestPassed = false }},
-		{true, "relay on: all regions converge", func(f *PartitionResult) { f.Difference = "they differ" }},
+		{true, "relay on: a loss that was planted in each class is found", func(f *PartitionResult) { f.ByClass[2].SelfTestPassed = false }},
+		{true, "relay on: all regions converge", func(f *PartitionResult) { f.StateDifference = "they differ" }},
 	} {
 		f := cut(test.relay)
 		test.spoil(f)
