@@ -59,7 +59,7 @@ func (t *experimentRun) writeAfterErasure(r *erasureRound) error {
 		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.ErrUnknownErasure) {
 			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", partitionedRegion, o.ID, s, err)
 		}
-		r.WritesAfterErasure += t.people.WriteLate(o.Person, t.Regions[partitionedRegion])
+		r.WritesAfterErasure += t.people.WriteAfterErasure(o.Person, t.Regions[partitionedRegion])
 		if s, err := o.Status(t.Regions[killedRegion]); err == nil && s.Stage == "deleting" && slices.Contains(s.WaitsFor, partitionedRegion) {
 			r.ErasuresBlockedByPartition++
 		}

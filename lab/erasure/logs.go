@@ -99,7 +99,7 @@ func (q *idleRetentionResult) measure(ctx context.Context, w *experiment.World, 
 		return err
 	}
 	after, err := last.Search(ctx, w)
-	q.MarkerCountsBefore, q.MarkerCountsAfter, q.Writes = countMarkers(map[string]int{}, before), countMarkers(map[string]int{}, after), last.Writes()
+	q.MarkerCountsBefore, q.MarkerCountsAfter, q.Writes = countMarkers(map[string]int{}, before), countMarkers(map[string]int{}, after), last.AcknowledgedWrites()
 	return err
 }
 

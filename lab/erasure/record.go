@@ -18,7 +18,7 @@ func (t *experimentRun) buildRecord() *report.Record {
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
 			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.withoutFaults.persons), len(t.withFaults.persons), partitionedRegion, killedRegion, restoredRegion),
-		Tables: []report.Table{t.markerLocationsTable(), t.erasureTimesTable()}, Figures: t.erasureResults, Writes: t.people.Writes(),
+		Tables: []report.Table{t.markerLocationsTable(), t.erasureTimesTable()}, Figures: t.erasureResults, Writes: t.people.AcknowledgedWrites(),
 	}
 	for _, round := range t.Rounds {
 		round.addAssertions(r.Group(round.Name + ": "))
@@ -37,7 +37,7 @@ func (t *experimentRun) buildRecord() *report.Record {
 }
 
 func (r *erasureRound) addAssertions(of report.ClaimGroup) {
-	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.ProcessLogs })
+	places := slices.DeleteFunc(people.SearchLocations(), func(place string) bool { return place == people.InProcessLogs })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.MarkerCountsBefore[place] > 0 })
 	of.Claim(r.ExpectedRecordCount > 0 && len(r.MissingRecords) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.ExpectedRecordCount, people.Summarize(r.MissingRecords))
 	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
@@ -50,7 +50,7 @@ func (t *experimentRun) markerLocationsTable() report.Table {
 			"A region that is restored from before a finished erasure drops all its conflicts.",
 		Header: []string{"place", "without faults: before", "at done", "under faults: before", "at done", "of the others, in the end"},
 	}
-	for _, p := range people.Places() {
+	for _, p := range people.SearchLocations() {
 		table.Add(p, t.withoutFaults.MarkerCountsBefore[p], t.withoutFaults.MarkerCountsAfter[p], t.withFaults.MarkerCountsBefore[p], t.withFaults.MarkerCountsAfter[p], t.UnerasedMarkersByLocation[p])
 	}
 	return table

@@ -24,7 +24,7 @@ func addLogSizeResults(r *report.Record, steady load.Load, long, short *logUsage
 
 func (q *idleRetentionResult) addAssertions(of report.ClaimGroup) {
 	places, before, after := 0, 0, 0
-	logs := []string{people.Entries, people.Log, people.Stream}
+	logs := []string{people.InLogTables, people.InServedLog, people.InStreamFiles}
 	for _, place := range logs {
 		places, before, after = places+min(q.MarkerCountsBefore[place], 1), before+q.MarkerCountsBefore[place], after+q.MarkerCountsAfter[place]
 	}

@@ -38,7 +38,7 @@ func (t *experimentRun) measure(ctx context.Context) error {
 }
 
 // searchForMarkers waits for replication, and then searches all regions for the unique marker strings in the test persons' data.
-func (t *experimentRun) searchForMarkers(ctx context.Context) (people.Traces, error) {
+func (t *experimentRun) searchForMarkers(ctx context.Context) (people.FoundMarkers, error) {
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ type erasureRound struct {
 	TimeToDone                 []time.Duration `json:"done_ns"`
 
 	persons  []int
-	erasures []*people.Order
+	erasures []*people.Erasure
 }
 
 // erase erases the people of round r by calling order, and searches for their data before and after. It first writes
@@ -76,25 +76,25 @@ func (t *experimentRun) erase(ctx context.Context, r *erasureRound, order func(c
 		return err
 	}
 	r.MarkerCountsBefore, r.MarkerCountsAfter = countMarkers(map[string]int{}, before.ForPersons(r.persons)), map[string]int{}
-	r.MissingRecords, r.ExpectedRecordCount = t.people.Missing(before, people.Records, r.persons)
+	r.MissingRecords, r.ExpectedRecordCount = t.people.MissingMarkers(before, people.InRecordTables, r.persons)
 	if err := order(ctx, r); err != nil {
 		return fmt.Errorf("order the erasures %s: %w", r.Name, err)
 	}
-	err = people.AwaitDone(ctx, regions, r.erasures, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
+	err = people.AwaitErasures(ctx, regions, r.erasures, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
 		after, err := t.people.Search(ctx, t.World)
 		after = after.ForPersons(persons)
-		r.MarkerCountsAfter, r.ErasedDataFound = countMarkers(r.MarkerCountsAfter, after), append(r.ErasedDataFound, t.people.List(after)...)
+		r.MarkerCountsAfter, r.ErasedDataFound = countMarkers(r.MarkerCountsAfter, after), append(r.ErasedDataFound, t.people.DescribeMarkers(after)...)
 		return err
 	})
 	for _, o := range r.erasures {
-		r.TimeToRecordsDeleted, r.TimeToDone = append(r.TimeToRecordsDeleted, o.Aging.Sub(o.Sent)), append(r.TimeToDone, o.Done.Sub(o.Sent))
+		r.TimeToRecordsDeleted, r.TimeToDone = append(r.TimeToRecordsDeleted, o.RecordsDeletedAt.Sub(o.RequestedAt)), append(r.TimeToDone, o.DoneAt.Sub(o.RequestedAt))
 	}
 	return err
 }
 
 // countMarkers adds the number of marker strings found in each storage location to the given map, and returns that map.
-func countMarkers(to map[string]int, traces people.Traces) map[string]int {
-	for _, place := range people.Places() {
+func countMarkers(to map[string]int, traces people.FoundMarkers) map[string]int {
+	for _, place := range people.SearchLocations() {
 		to[place] += traces.Count(place)
 	}
 	return to
@@ -107,7 +107,7 @@ func (t *experimentRun) eraseWithoutFaults(_ context.Context, r *erasureRound) e
 // requestErasures requests the erasure of each person of round r, sending the requests round-robin to the named
 // regions.
 func (t *experimentRun) requestErasures(r *erasureRound, at ...string) error {
-	r.erasures = make([]*people.Order, len(r.persons))
+	r.erasures = make([]*people.Erasure, len(r.persons))
 	var ordering errgroup.Group
 	ordering.SetLimit(50)
 	for i, person := range r.persons {
@@ -126,10 +126,10 @@ func (t *experimentRun) finalSearch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.ErasedDataFound = t.people.List(end.ForPersons(slices.Concat(t.withoutFaults.persons, t.withFaults.persons)))
+	t.ErasedDataFound = t.people.DescribeMarkers(end.ForPersons(slices.Concat(t.withoutFaults.persons, t.withFaults.persons)))
 	t.UnerasedMarkersByLocation, t.ConflictsBeforeAndAfter[1] = countMarkers(map[string]int{}, end.ForPersons(t.personsNotErased)), t.countConflictMarkers(end)
-	for _, place := range []string{people.Records, people.Snapshot} {
-		missing, sought := t.people.Missing(end, place, t.personsNotErased)
+	for _, place := range []string{people.InRecordTables, people.InServedSnapshot} {
+		missing, sought := t.people.MissingMarkers(end, place, t.personsNotErased)
 		t.MissingRecords, t.ExpectedRecordCount = append(t.MissingRecords, missing...), t.ExpectedRecordCount+sought
 	}
 	return nil
@@ -138,8 +138,8 @@ func (t *experimentRun) finalSearch(ctx context.Context) error {
 // countConflictMarkers counts the marker strings in the regions' conflict tables that belong to people who were not
 // erased. It skips the restored region, because a region drops all its stored conflicts when it is restored to a point
 // before a finished erasure.
-func (t *experimentRun) countConflictMarkers(traces people.Traces) int {
+func (t *experimentRun) countConflictMarkers(traces people.FoundMarkers) int {
 	traces = traces.ForPersons(t.personsNotErased)
 	delete(traces, restoredRegion)
-	return traces.Count(people.Conflicts)
+	return traces.Count(people.InConflictTable)
 }

@@ -31,8 +31,8 @@ type erasureLoad struct {
 	out         io.Writer
 	startedAt   time.Time
 	regionNames []string
-	regions     []*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
-	erasures    []*people.Order  // the acknowledged erasure of each person, or nil
+	regions     []*client.Client  // one client per region; not shared with World.Regions, whose clients a membership change may close
+	erasures    []*people.Erasure // the acknowledged erasure of each person, or nil
 }
 
 // neverErased reports whether person is in the control group, whose data must remain.
@@ -44,7 +44,7 @@ func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p 
 	if p.load.erasures.personCount == 0 {
 		return play()
 	}
-	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Order, p.load.erasures.personCount)}
+	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Erasure, p.load.erasures.personCount)}
 	for _, r := range gen.RegionEndpoints(w.Topology) {
 		c, err := r.Client(clientTimeout)
 		if err != nil {
@@ -100,12 +100,12 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 // writeAfterErasure writes more data of an erased person to the regions that have not received the erasure yet. The erasure
 // must remove that data too. Regions that the plan may restore from a backup are skipped: such a region may have lost
 // the erasure, and its writes would then rightly survive as new data.
-func (t *erasureLoad) writeAfterErasure(order *people.Order) {
+func (t *erasureLoad) writeAfterErasure(order *people.Erasure) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
 		writing.Go(func() {
 			if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(t.regionNames[i]) {
-				t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteLate(order.Person, c), order.Person)
+				t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteAfterErasure(order.Person, c), order.Person)
 			}
 		})
 	}
@@ -121,14 +121,14 @@ func (o *runResult) checkErasures(ctx context.Context, w *experiment.World, t *e
 		return err
 	}
 	var erased []int
-	err = people.AwaitDone(ctx, regions, orders, cleanupTimeout, func(persons []int) error {
+	err = people.AwaitErasures(ctx, regions, orders, cleanupTimeout, func(persons []int) error {
 		t.logf("the erasures of persons %v are done", persons)
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
 		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayRollBackDisks(region) })
-		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.ForPersons(erased))}.Check())
+		return cmp.Or(err, audit.Erasure{Traces: t.DescribeMarkers(traces.ForPersons(erased))}.Check())
 	})
-	if errors.Is(err, people.ErrOverdue) {
+	if errors.Is(err, people.ErrErasureOverdue) {
 		return audit.Erasure{Overdue: err.Error()}.Check()
 	}
 	if err != nil {
@@ -139,7 +139,7 @@ func (o *runResult) checkErasures(ctx context.Context, w *experiment.World, t *e
 
 // survivingErasures returns the acknowledged erasures that still exist after the faults. A missing erasure is a
 // violation, unless it was requested with X-Ack: local and the plan makes a region lose its disks.
-func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
+func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Erasure, err error) {
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
@@ -161,11 +161,11 @@ func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, 
 // checkRemainingData waits until restored regions have deleted the erased persons again, and checks that the data of all
 // other persons is intact.
 func (o *runResult) checkRemainingData(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
-	var traces people.Traces
+	var traces people.FoundMarkers
 	var left []string
 	err := experiment.PollUntil(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
 		traces, err = t.Search(ctx, w)
-		left = t.List(traces.ForPersons(erased))
+		left = t.DescribeMarkers(traces.ForPersons(erased))
 		return len(left) == 0, err
 	})
 	if err != nil && (len(left) == 0 || !errors.Is(err, context.DeadlineExceeded)) {
@@ -177,7 +177,7 @@ func (o *runResult) checkRemainingData(ctx context.Context, w *experiment.World,
 			others = append(others, person)
 		}
 	}
-	missing, _ := t.Missing(traces, people.Records, others)
+	missing, _ := t.MissingMarkers(traces, people.InRecordTables, others)
 	if err := (audit.Erasure{Traces: left, Missing: missing}).Check(); err != nil {
 		return err
 	}

@@ -19,18 +19,18 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Order is a request to erase one person's data, which a region has acknowledged.
-type Order struct {
-	Person      int
-	ID          string
-	Sent        time.Time
-	Aging, Done time.Time // when polling first found the records deleted (the stage "aging"), and the erasure done
+// Erasure is a request to erase one person's data, which a region has acknowledged.
+type Erasure struct {
+	Person                   int
+	ID                       string
+	RequestedAt              time.Time
+	RecordsDeletedAt, DoneAt time.Time // when polling first found the records deleted (the stage "aging"), and the erasure done
 }
 
 // Erase asks the given region to erase all data of person, with ack as the X-Ack header.
-func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
-	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, keyItem))}}) // marshalling strings cannot fail
-	o := &Order{Person: person, Sent: time.Now()}
+func (p *People) Erase(person int, at *client.Client, ack string) (*Erasure, error) {
+	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.keyPrefix(person)}, Keys: []string{cartKey(p.marker(person, cartKeyItemIndex))}}) // marshalling strings cannot fail
+	o := &Erasure{Person: person, RequestedAt: time.Now()}
 	var response struct {
 		ID string `json:"id"`
 	}
@@ -43,7 +43,7 @@ func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error
 const ErrUnknownErasure = request.Reason("absent")
 
 // Status asks a region how far the erasure has come.
-func (o *Order) Status(at *client.Client) (s region.ErasureStatus, err error) {
+func (o *Erasure) Status(at *client.Client) (s region.ErasureStatus, err error) {
 	err = requestJSON(at, request.Request{Method: http.MethodGet, Path: "/erasures/" + o.ID}, &s)
 	return s, err
 }
@@ -60,15 +60,15 @@ func requestJSON(at *client.Client, r request.Request, into any) error {
 	return json.Unmarshal(body.Bytes(), into)
 }
 
-// ErrOverdue is returned by AwaitDone if an erasure is not done in time.
-var ErrOverdue = errors.New("an erasure is not done")
+// ErrErasureOverdue is returned by AwaitErasures if an erasure is not done in time.
+var ErrErasureOverdue = errors.New("an erasure is not done")
 
 // pollInterval is the delay between two status requests for an erasure.
 const pollInterval = 300 * time.Millisecond
 
-// AwaitDone polls the regions in turn until all the given erasures have finished. Whenever some finish, it passes their
+// AwaitErasures polls the regions in turn until all the given erasures have finished. Whenever some finish, it passes their
 // persons to the callback done.
-func AwaitDone(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
+func AwaitErasures(ctx context.Context, regions []*client.Client, orders []*Erasure, within time.Duration, done func(persons []int) error) error {
 	ended := make(chan int, len(orders))
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
@@ -90,13 +90,13 @@ func AwaitDone(ctx context.Context, regions []*client.Client, orders []*Order, w
 	return both.Wait()
 }
 
-func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Order, within time.Duration, ended chan<- int) error {
+func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Erasure, within time.Duration, ended chan<- int) error {
 	turn, why := 0, ""
 	err := experiment.PollUntil(ctx, within, pollInterval, func() (bool, error) {
 		turn++
 		var persons []int
-		open = slices.DeleteFunc(open, func(o *Order) bool {
-			if waits := o.poll(regions[turn%len(regions)]); waits != "" {
+		open = slices.DeleteFunc(open, func(o *Erasure) bool {
+			if waits := o.pollStatus(regions[turn%len(regions)]); waits != "" {
 				why = waits
 				return false
 			}
@@ -109,17 +109,17 @@ func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Order,
 		return len(open) == 0, nil
 	})
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w after %v: %s", ErrOverdue, within, why)
+		return fmt.Errorf("%w after %v: %s", ErrErasureOverdue, within, why)
 	}
 	return err
 }
 
-// poll fetches the erasure's status from a region, and records when each stage was first seen. It returns a description
+// pollStatus fetches the erasure's status from a region, and records when each stage was first seen. It returns a description
 // of what the erasure is waiting for, or "" if it is done.
-func (o *Order) poll(at *client.Client) string {
+func (o *Erasure) pollStatus(at *client.Client) string {
 	s, err := o.Status(at)
 	if s.Stage == "aging" || s.Status == "done" {
-		o.Aging = cmp.Or(o.Aging, time.Now())
+		o.RecordsDeletedAt = cmp.Or(o.RecordsDeletedAt, time.Now())
 	}
 	switch {
 	case err != nil:
@@ -127,6 +127,6 @@ func (o *Order) poll(at *client.Client) string {
 	case s.Status != "done":
 		return fmt.Sprintf("%s is %s and waits for %v: %s", o.ID, s.Stage, s.WaitsFor, s.Detail)
 	}
-	o.Done = time.Now()
+	o.DoneAt = time.Now()
 	return ""
 }

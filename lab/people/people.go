@@ -26,54 +26,54 @@ const markersPerPerson = 20
 
 // People writes and tracks the test persons of one world. It is safe for concurrent use.
 type People struct {
-	token  search.Token
-	items  []dataItem
-	writes atomic.Uint64 // the number of acknowledged writes
+	markerPrefix       search.Token
+	items              []dataItem
+	acknowledgedWrites atomic.Uint64 // the number of acknowledged writes
 
-	mu           sync.Mutex
-	acknowledged search.MarkerSet // marker strings of acknowledged writes, which regions must keep unless the person is erased
+	mu                  sync.Mutex
+	acknowledgedMarkers search.MarkerSet // marker strings of acknowledged writes, which regions must keep unless the person is erased
 }
 
 // New returns a set of test persons whose unique marker strings derive from the random seed. It writes no data yet.
 func New(seed uint64) *People {
-	return &People{token: search.NewToken(seed), items: dataItems(), acknowledged: search.MarkerSet{}}
+	return &People{markerPrefix: search.NewToken(seed), items: dataItems(), acknowledgedMarkers: search.MarkerSet{}}
 }
 
 // dataItem is one kind of personal data, such as a profile or a tag.
 type dataItem struct {
-	name       string
-	persistent bool                                          // whether every region's record tables must hold the item until the person is erased
-	writes     func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
+	name                string
+	retainedUntilErased bool                                          // whether every region's record tables must hold the item until the person is erased
+	buildRequests       func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
 }
 
 // Indexes into dataItems of the items that other code refers to: the person's key prefix, a key outside that prefix,
 // and a write made after the erasure.
 const (
-	prefixItem = iota
-	keyItem
-	lateItem
+	keyPrefixItemIndex = iota
+	cartKeyItemIndex
+	lateWriteItemIndex
 )
 
-// conflict is the name of the data items that several regions write to one key concurrently.
-const conflict = "a conflicting profile"
+// conflictItemName is the name of the data items that several regions write to one key concurrently.
+const conflictItemName = "a conflicting profile"
 
 func dataItems() []dataItem {
 	type all = []request.Request
-	rival := dataItem{conflict, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
+	rival := dataItem{conflictItemName, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
 	return []dataItem{
-		prefixItem: {"the prefix", false, nil},
-		keyItem:    {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cart(m), "book")} }},
-		lateItem:   {"a late write", false, nil},
+		keyPrefixItemIndex: {"the prefix", false, nil},
+		cartKeyItemIndex:   {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cartKey(m), "book")} }},
+		lateWriteItemIndex: {"a late write", false, nil},
 		rival, rival, rival,
 		{"a profile", true, func(p, m string) all { return all{request.PutProfile(p+"profile", quoted(m))} }},
 		{"a counter", true, func(p, m string) all { return all{request.Add(p+m, 1)} }},
 		{"a tag", true, func(p, m string) all { return all{request.AddTag(p+"tags", m)} }},
-		{"a field of prefs", true, func(p, m string) all { return all{request.PatchPrefs(p+"prefs", field(m))} }},
+		{"a field of prefs", true, func(p, m string) all { return all{request.PatchPrefs(p+"prefs", jsonObjectWithField(m))} }},
 		{"a text", true, func(p, m string) all { return all{request.Splice(p+"text", request.Edit{At: request.End, Insert: m})} }},
-		{"a name that the person holds", true, func(p, m string) all { return all{request.Claim("name-"+m, claimant(p))} }},
+		{"a name that the person holds", true, func(p, m string) all { return all{request.Claim("name-"+m, claimantForPrefix(p))} }},
 		{"a name under the prefix", true, func(p, m string) all { return all{request.Claim(p+m, "shop")} }},
 		{"a released name", false, func(p, m string) all {
-			return all{request.Claim("name-"+m, claimant(p)), request.Release("name-"+m, claimant(p))}
+			return all{request.Claim("name-"+m, claimantForPrefix(p)), request.Release("name-"+m, claimantForPrefix(p))}
 		}},
 		{"a removed tag", false, func(p, m string) all { return all{request.AddTag(p+"tags", m), request.RemoveTag(p+"tags", m)} }},
 		{"a deleted part of a text", false, func(p, m string) all {
@@ -87,16 +87,18 @@ func dataItems() []dataItem {
 	}
 }
 
-func quoted(text string) []byte     { return fmt.Appendf(nil, "%q", text) }
-func field(name string) []byte      { return fmt.Appendf(nil, "{%q:%[1]q}", name) }
-func cart(marker string) string     { return "cart:" + marker }
-func claimant(prefix string) string { return prefix[:len(prefix)-1] }
+func quoted(text string) []byte              { return fmt.Appendf(nil, "%q", text) }
+func jsonObjectWithField(name string) []byte { return fmt.Appendf(nil, "{%q:%[1]q}", name) }
+func cartKey(marker string) string           { return "cart:" + marker }
+func claimantForPrefix(prefix string) string { return prefix[:len(prefix)-1] }
 
 func (p *People) marker(person, thing int) string {
-	return p.token.Marker(person*markersPerPerson + thing)
+	return p.markerPrefix.Marker(person*markersPerPerson + thing)
 }
 
-func (p *People) prefix(person int) string { return "person/" + p.marker(person, prefixItem) + "/" }
+func (p *People) keyPrefix(person int) string {
+	return "person/" + p.marker(person, keyPrefixItemIndex) + "/"
+}
 
 // Write writes all data items of person concurrently, spread over regions, with ack as the X-Ack header. It returns the
 // errors of the writes that were not acknowledged.
@@ -104,15 +106,15 @@ func (p *People) Write(person int, regions []*client.Client, ack string) error {
 	var writing sync.WaitGroup
 	errs := make([]error, len(p.items))
 	for i, t := range p.items {
-		if t.writes == nil {
+		if t.buildRequests == nil {
 			continue
 		}
 		writing.Go(func() {
-			errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.writes(p.prefix(person), p.marker(person, i)))
-			if errs[i] == nil && t.persistent {
+			errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.buildRequests(p.keyPrefix(person), p.marker(person, i)))
+			if errs[i] == nil && t.retainedUntilErased {
 				p.mu.Lock()
 				defer p.mu.Unlock()
-				p.acknowledged[person*markersPerPerson+i] = true
+				p.acknowledgedMarkers[person*markersPerPerson+i] = true
 			}
 		})
 	}
@@ -141,8 +143,8 @@ func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons
 	return all.Wait()
 }
 
-// Writes returns the number of acknowledged writes made by Write and WriteAll.
-func (p *People) Writes() uint64 { return p.writes.Load() }
+// AcknowledgedWrites returns the number of acknowledged writes made by Write and WriteAll.
+func (p *People) AcknowledgedWrites() uint64 { return p.acknowledgedWrites.Load() }
 
 // send sends requests in order, and stops at the first that is not acknowledged.
 func (p *People) send(to *client.Client, ack string, requests []request.Request) error {
@@ -151,18 +153,18 @@ func (p *People) send(to *client.Client, ack string, requests []request.Request)
 		if _, err := to.Call(r); err != nil {
 			return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 		}
-		p.writes.Add(1)
+		p.acknowledgedWrites.Add(1)
 	}
 	return nil
 }
 
-// WriteLate writes to existing and new records of person, like a device that is unaware of the erasure. It returns the
+// WriteAfterErasure writes to existing and new records of person, like a device that is unaware of the erasure. It returns the
 // number of acknowledged writes.
-func (p *People) WriteLate(person int, to *client.Client) (taken int) {
-	prefix, m := p.prefix(person), p.marker(person, lateItem)
+func (p *People) WriteAfterErasure(person int, to *client.Client) (taken int) {
+	prefix, m := p.keyPrefix(person), p.marker(person, lateWriteItemIndex)
 	for _, r := range []request.Request{
-		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", field(m)), request.Add(prefix+m, 1),
-		request.AddTag(cart(p.marker(person, keyItem)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
+		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", jsonObjectWithField(m)), request.Add(prefix+m, 1),
+		request.AddTag(cartKey(p.marker(person, cartKeyItemIndex)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
 	} {
 		if _, err := to.Call(r); err != nil {
 			break

@@ -17,38 +17,38 @@ import (
 // The storage locations in a region that are searched for personal data. The first four together cover all of the
 // region's tables.
 const (
-	Records         = "tables of records"
-	Conflicts       = "table of conflicts"
-	IdempotencyKeys = "table of answers"
-	Entries         = "tables of logs"
-	Log             = "GET /log"
-	Stream          = "files of the stream"
-	Snapshot        = "GET /snapshot"
-	ProcessLogs     = "lines of processes"
+	InRecordTables     = "tables of records"
+	InConflictTable    = "table of conflicts"
+	InIdempotencyTable = "table of answers"
+	InLogTables        = "tables of logs"
+	InServedLog        = "GET /log"
+	InStreamFiles      = "files of the stream"
+	InServedSnapshot   = "GET /snapshot"
+	InProcessLogs      = "lines of processes"
 )
 
-// Places returns all storage locations in a region that are searched for personal data.
-func Places() []string {
-	return []string{Records, Conflicts, IdempotencyKeys, Entries, Log, Stream, Snapshot, ProcessLogs}
+// SearchLocations returns all storage locations in a region that are searched for personal data.
+func SearchLocations() []string {
+	return []string{InRecordTables, InConflictTable, InIdempotencyTable, InLogTables, InServedLog, InStreamFiles, InServedSnapshot, InProcessLogs}
 }
 
-// Traces holds the markers (unique strings in the test persons' data) that one search found, by region and storage
+// FoundMarkers holds the markers (unique strings in the test persons' data) that one search found, by region and storage
 // location.
-type Traces map[string]map[string]search.MarkerSet
+type FoundMarkers map[string]map[string]search.MarkerSet
 
 // Search looks for the test persons' data in all regions concurrently. It reads databases and files directly, so the
 // experiment must have started the cluster itself.
-func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error) {
-	traces := Traces{}
+func (p *People) Search(ctx context.Context, w *experiment.World) (FoundMarkers, error) {
+	traces := FoundMarkers{}
 	var all errgroup.Group
 	for _, name := range w.Topology.RegionNames() {
 		in := map[string]search.MarkerSet{}
-		for _, place := range Places() {
+		for _, place := range SearchLocations() {
 			in[place] = search.MarkerSet{}
 		}
 		traces[name] = in
 		all.Go(func() error {
-			if err := errors.Join(p.searchStored(ctx, w, name, in), p.searchServed(w, name, in)); err != nil {
+			if err := errors.Join(p.searchTablesAndFiles(ctx, w, name, in), p.searchPeerEndpoints(w, name, in)); err != nil {
 				return fmt.Errorf("search %s: %w", name, err)
 			}
 			return nil
@@ -57,42 +57,42 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error
 	return traces, all.Wait()
 }
 
-func (p *People) searchStored(ctx context.Context, w *experiment.World, region string, in map[string]search.MarkerSet) error {
+func (p *People) searchTablesAndFiles(ctx context.Context, w *experiment.World, region string, in map[string]search.MarkerSet) error {
 	db, err := w.Databases.OpenDatabase(region)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
 	return errors.Join(
-		p.token.SearchFiles(filepath.Join(w.StateDir(), region), in[Stream]),
-		p.token.SearchTables(ctx, db, func(table string) search.MarkerSet { return in[placeOf(table)] }),
-		p.token.SearchProcessLogs(w.StateDir(), region, in[ProcessLogs]))
+		p.markerPrefix.SearchFiles(filepath.Join(w.StateDir(), region), in[InStreamFiles]),
+		p.markerPrefix.SearchTables(ctx, db, func(table string) search.MarkerSet { return in[locationOfTable(table)] }),
+		p.markerPrefix.SearchProcessLogs(w.StateDir(), region, in[InProcessLogs]))
 }
 
-func placeOf(table string) string {
+func locationOfTable(table string) string {
 	switch {
 	case table == "conflicts":
-		return Conflicts
+		return InConflictTable
 	case table == "idempotency":
-		return IdempotencyKeys
+		return InIdempotencyTable
 	case strings.HasPrefix(table, "entry"):
-		return Entries
+		return InLogTables
 	}
-	return Records
+	return InRecordTables
 }
 
-// searchServed searches the logs and the snapshot that region serves to its peers.
-func (p *People) searchServed(w *experiment.World, region string, in map[string]search.MarkerSet) error {
+// searchPeerEndpoints searches the logs and the snapshot that region serves to its peers.
+func (p *People) searchPeerEndpoints(w *experiment.World, region string, in map[string]search.MarkerSet) error {
 	peers := slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return name == region })
 	if len(peers) == 0 {
 		return nil
 	}
-	return errors.Join(p.token.SearchLogs(w.Regions[region], in[Log]), p.token.SearchPages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
+	return errors.Join(p.markerPrefix.SearchLogs(w.Regions[region], in[InServedLog]), p.markerPrefix.SearchPages(w.Regions[region], in[InServedSnapshot], "/snapshot?for="+peers[0]))
 }
 
 // ForPersons returns the subset of the found marker strings that belong to the given persons.
-func (t Traces) ForPersons(persons []int) Traces {
-	some := Traces{}
+func (t FoundMarkers) ForPersons(persons []int) FoundMarkers {
+	some := FoundMarkers{}
 	for region, places := range t {
 		some[region] = map[string]search.MarkerSet{}
 		for place, found := range places {
@@ -108,20 +108,20 @@ func (t Traces) ForPersons(persons []int) Traces {
 }
 
 // Count returns the number of marker strings found in the given storage location, summed over all regions.
-func (t Traces) Count(place string) (n int) {
+func (t FoundMarkers) Count(place string) (n int) {
 	for _, places := range t {
 		n += len(places[place])
 	}
 	return n
 }
 
-// List returns one line for each found marker string, naming its region, storage location, data item and person. The
+// DescribeMarkers returns one line for each found marker string, naming its region, storage location, data item and person. The
 // lines are sorted.
-func (p *People) List(t Traces) (list []string) {
+func (p *People) DescribeMarkers(t FoundMarkers) (list []string) {
 	for region, places := range t {
 		for place, found := range places {
 			for number := range found {
-				list = append(list, p.describe(region, place, number))
+				list = append(list, p.describeMarker(region, place, number))
 			}
 		}
 	}
@@ -129,19 +129,19 @@ func (p *People) List(t Traces) (list []string) {
 	return list
 }
 
-// Missing describes the acknowledged data items of persons that the search result t lacks in the given storage location
+// MissingMarkers describes the acknowledged data items of persons that the search result t lacks in the given storage location
 // of some region. It also returns the number of items that it looked for.
-func (p *People) Missing(t Traces, place string, persons []int) (missing []string, sought int) {
+func (p *People) MissingMarkers(t FoundMarkers, place string, persons []int) (missing []string, sought int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for region, places := range t {
 		for _, person := range persons {
 			for number := person * markersPerPerson; number < (person+1)*markersPerPerson; number++ {
-				if !p.acknowledged[number] {
+				if !p.acknowledgedMarkers[number] {
 					continue
 				}
 				if sought++; !places[place][number] {
-					missing = append(missing, p.describe(region, place, number))
+					missing = append(missing, p.describeMarker(region, place, number))
 				}
 			}
 		}
@@ -150,8 +150,8 @@ func (p *People) Missing(t Traces, place string, persons []int) (missing []strin
 	return missing, sought
 }
 
-func (p *People) describe(region, place string, number int) string {
-	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.items[number%markersPerPerson].name, number/markersPerPerson, p.token.Marker(number))
+func (p *People) describeMarker(region, place string, number int) string {
+	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.items[number%markersPerPerson].name, number/markersPerPerson, p.markerPrefix.Marker(number))
 }
 
 // Summarize returns the length of list and its first six elements as one line.
