@@ -62,26 +62,26 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "search", Value: 10 * time.Second, Usage: "how long each client count is tried, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "clients", Usage: "the count in each region, for both", DefaultText: "the best of each, looked for first", Validator: experiment.AtLeast(0)},
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
-			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: experiment.Between(2, maxRows)},
+			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: experiment.Between(2, maxRowsPerTransaction)},
 		},
 		ShortRunFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
 		Run:           run,
 	}
 }
 
-// system is a system under comparison: Pangea or pglogical.
-type system struct {
+// systemUnderTest is a system under comparison: Pangea or pglogical.
+type systemUnderTest struct {
 	name string
 	// Candidate numbers of clients per region, for single writes and for batches.
-	clients, batchClients []int
-	// start starts an empty instance of the system, calls do, and deletes the instance.
-	start func(ctx context.Context, do func(instance) error) error
+	clientCountsToTry, batchClientCountsToTry []int
+	// withInstance starts an empty instance of the system, calls do, and deletes the instance.
+	withInstance func(ctx context.Context, do func(runningSystem) error) error
 }
 
-// instance is a running system under comparison.
-type instance interface {
-	// send runs the given write load against every region, for the load's duration.
-	send(context.Context, load.Load) (load.ResponseStats, error)
+// runningSystem is a running system under comparison.
+type runningSystem interface {
+	// sendLoad runs the given write load against every region, for the load's duration.
+	sendLoad(context.Context, load.Load) (load.ResponseStats, error)
 	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)
@@ -101,19 +101,19 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := errors.Join(err, load.InstallWrk(ctx, say)); err != nil {
 		return err
 	}
-	t := &benchmark{Lab: l, results: comparison{Duration: l.Duration("duration"), Batch: l.Int("rows"), RoundCount: l.Int("rounds")}}
-	if err := t.measureEverydayRates(ctx, pangea(l), pglogical(l, bin)); err != nil {
+	t := &benchmark{Lab: l, results: comparison{Duration: l.Duration("duration"), RowsPerBatch: l.Int("rows"), RoundCount: l.Int("rounds")}}
+	if err := t.measureTypicalRates(ctx, pangeaSystem(l), pglogicalSystem(l, bin)); err != nil {
 		return err
 	}
-	for _, rows := range []int{1, t.results.Batch} {
+	for _, rows := range []int{1, t.results.RowsPerBatch} {
 		if l.Bool("everyday") {
 			break
 		}
-		if err := t.compare(ctx, rows, pangea(l), pglogical(l, bin)); err != nil {
+		if err := t.compare(ctx, rows, pangeaSystem(l), pglogicalSystem(l, bin)); err != nil {
 			return err
 		}
 	}
-	return l.SaveRecord(t.results.record())
+	return l.SaveRecord(t.results.buildRecord())
 }
 
 // benchmark runs the comparison and collects its results.
@@ -124,7 +124,7 @@ type benchmark struct {
 
 // compare finds the best client count and rate for each system, and then measures all rounds. The argument rows is the
 // number of writes per request.
-func (t *benchmark) compare(ctx context.Context, rows int, systems ...system) error {
+func (t *benchmark) compare(ctx context.Context, rows int, systems ...systemUnderTest) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {
 		best, err := t.findBestLoad(ctx, s, rows)
@@ -135,7 +135,7 @@ func (t *benchmark) compare(ctx context.Context, rows int, systems ...system) er
 	}
 	for round := 1; round <= t.results.RoundCount; round++ {
 		for _, s := range systems {
-			t.Logf("round %d of %d, %s: %s starts", round, t.results.RoundCount, caption(rows), s.name)
+			t.Logf("round %d of %d, %s: %s starts", round, t.results.RoundCount, batchSizeCaption(rows), s.name)
 			if err := t.findSustainedRate(ctx, s, loads[s.name], round); err != nil {
 				return fmt.Errorf("round %d: %w", round, err)
 			}
@@ -154,10 +154,10 @@ const (
 
 // findSustainedRate measures new instances of the system s at decreasing rates until replication keeps up. The initial
 // rate comes from a short tuning run, and may be too high for a full-length measurement.
-func (t *benchmark) findSustainedRate(ctx context.Context, s system, l load.Load, round int) error {
+func (t *benchmark) findSustainedRate(ctx context.Context, s systemUnderTest, l load.Load, round int) error {
 	for range maxAttempts {
 		var m *measurement
-		err := s.start(ctx, func(r instance) (err error) {
+		err := s.withInstance(ctx, func(r runningSystem) (err error) {
 			if m, err = t.measure(ctx, s.name, r, l); err != nil {
 				return err
 			}
@@ -169,7 +169,7 @@ func (t *benchmark) findSustainedRate(ctx context.Context, s system, l load.Load
 		}
 		m.Round = round
 		t.results.Rounds = append(t.results.Rounds, m)
-		if m.keptUp() {
+		if m.replicationKeptUp() {
 			break
 		}
 		l.Rate = m.AchievedRate * slowdownFactor

@@ -16,10 +16,10 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// everydayRates are typical production rates, in writes per second over all regions.
-var everydayRates = []float64{50, 500, 2000, 3000}
+// typicalWriteRates are typical production rates, in writes per second over all regions.
+var typicalWriteRates = []float64{50, 500, 2000, 3000}
 
-// fixedRateResult is the CPU time and latency of one system at one of the everydayRates.
+// fixedRateResult is the CPU time and latency of one system at one of the typicalWriteRates.
 type fixedRateResult struct {
 	System string        `json:"system"`
 	Round  int           `json:"round"`
@@ -35,13 +35,13 @@ func (d *fixedRateResult) cpuMillisPerWrite() float64 {
 	return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes))
 }
 
-// measureEverydayRates measures every system at each of the everydayRates, once per round.
-func (t *benchmark) measureEverydayRates(ctx context.Context, systems ...system) error {
+// measureTypicalRates measures every system at each of the typicalWriteRates, once per round.
+func (t *benchmark) measureTypicalRates(ctx context.Context, systems ...systemUnderTest) error {
 	for round := 1; round <= t.results.RoundCount; round++ {
 		for _, s := range systems {
 			t.Logf("round %d of %d, everyday rates: %s starts", round, t.results.RoundCount, s.name)
-			err := s.start(ctx, func(r instance) error {
-				for _, rate := range everydayRates {
+			err := s.withInstance(ctx, func(r runningSystem) error {
+				for _, rate := range typicalWriteRates {
 					if err := t.measureAtRate(ctx, &fixedRateResult{System: s.name, Round: round, Rate: rate}, r); err != nil {
 						return err
 					}
@@ -59,16 +59,16 @@ func (t *benchmark) measureEverydayRates(ctx context.Context, systems ...system)
 
 // measureAtRate writes to the running system r at d.Rate, and stores CPU time and latencies in the result d. It first
 // warms up caches and query plans, for a third of the measured time.
-func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r instance) error {
-	lasts := t.Duration("duration") / time.Duration(len(everydayRates))
-	if _, err := t.write(ctx, r, d.Rate, lasts/3); err != nil {
+func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r runningSystem) error {
+	lasts := t.Duration("duration") / time.Duration(len(typicalWriteRates))
+	if _, err := t.sendTimedWrites(ctx, r, d.Rate, lasts/3); err != nil {
 		return err
 	}
 	parts, kinds := r.processes()
 	var took []time.Duration
 	var err error
 	d.CPU, err = meter.TotalCPU(ctx, parts, kinds, func() (err error) {
-		took, err = t.write(ctx, r, d.Rate, lasts)
+		took, err = t.sendTimedWrites(ctx, r, d.Rate, lasts)
 		return err
 	})
 	if err != nil {
@@ -81,14 +81,14 @@ func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r ins
 		return fmt.Errorf("%s acknowledges no write", d.System)
 	}
 	d.P50, d.P99 = took[(len(took)-1)/2], took[(len(took)-1)*99/100]
-	t.results.Everyday = append(t.results.Everyday, d)
+	t.results.TypicalRateResults = append(t.results.TypicalRateResults, d)
 	t.Logf("%-9s %.0f writes/s: %.2f ms of processors each, p50 %s ms, p99 %s ms", d.System, d.Rate, d.cpuMillisPerWrite(), report.Milliseconds(d.P50), report.Milliseconds(d.P99))
 	return nil
 }
 
-// write sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
+// sendTimedWrites sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
 // -1 if the write failed.
-func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts time.Duration) ([]time.Duration, error) {
+func (t *benchmark) sendTimedWrites(ctx context.Context, r runningSystem, rate float64, lasts time.Duration) ([]time.Duration, error) {
 	regions, keys := t.BaseTopology().RegionNames(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.ZipfExponent, 1, load.DefaultKeyCount-1)
 	took := make([]time.Duration, int(rate*lasts.Seconds()))
 	var sending sync.WaitGroup
@@ -109,33 +109,33 @@ func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts t
 	return took, ctx.Err()
 }
 
-// maxRatios limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
-var maxRatios = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
+// maxRatiosToBaseline limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
+var maxRatiosToBaseline = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
 
-// everydayTable returns the table of results at the everydayRates. It also adds assertions about CPU time and latency
+// typicalRatesTable returns the table of results at the typicalWriteRates. It also adds assertions about CPU time and latency
 // to the result record r.
-func (c *comparison) everydayTable(r *report.Record) report.Table {
+func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 	t := report.Table{
 		Caption: "Everyday rates: each write is sent when it is due, by the same client to either system. Processor time is that of regions and databases, " +
 			"for each write, all that they do beside included.",
 		Header: []string{"writes/s", "system", "processors ms", "p50 ms", "p99 ms", "failed"},
 	}
-	for _, rate := range everydayRates {
+	for _, rate := range typicalWriteRates {
 		cpu, p99 := c.addRateRow(&t, pangeaName, rate)
 		theirs, slow := c.addRateRow(&t, baselineName, rate)
 		cpu, p99 = cpu/theirs, p99/slow
 		t.Add("", "ratio", fmt.Sprintf("%.2f", cpu), "", fmt.Sprintf("%.2f", p99))
 		of, failed := r.Group(fmt.Sprintf("%.0f writes/s: ", rate)), 0
-		for _, d := range c.Everyday {
+		for _, d := range c.TypicalRateResults {
 			if d.System == pangeaName && d.Rate == rate {
 				failed += d.Failed
 			}
 		}
 		of.ClaimTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
-		if most := maxRatios[rate].cpu; most > 0 {
+		if most := maxRatiosToBaseline[rate].cpu; most > 0 {
 			of.ClaimTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
 		}
-		if most := maxRatios[rate].p99; most > 0 {
+		if most := maxRatiosToBaseline[rate].p99; most > 0 {
 			of.ClaimTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
 		}
 	}
@@ -145,7 +145,7 @@ func (c *comparison) everydayTable(r *report.Record) report.Table {
 // addRateRow adds the results of the named system at rate to t. It returns the median CPU time per write and the median
 // p99, in ms.
 func (c *comparison) addRateRow(t *report.Table, name string, rate float64) (cpu, p99 float64) {
-	all := slices.DeleteFunc(slices.Clone(c.Everyday), func(d *fixedRateResult) bool { return d.System != name || d.Rate != rate })
+	all := slices.DeleteFunc(slices.Clone(c.TypicalRateResults), func(d *fixedRateResult) bool { return d.System != name || d.Rate != rate })
 	in := func(took func(*fixedRateResult) time.Duration) trend.Summary {
 		return trend.SummariseBy(all, func(d *fixedRateResult) float64 { return 1000 * took(d).Seconds() })
 	}

@@ -27,8 +27,10 @@ type measurement struct {
 	DifferingKeys int           `json:"differing_keys"` // keys that differ between regions, from all loads since the system started
 }
 
-// keptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
-func (m *measurement) keptUp() bool { return len(m.LinksWithRisingLag()) == 0 && m.DrainedInTime() }
+// replicationKeptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
+func (m *measurement) replicationKeptUp() bool {
+	return len(m.LinksWithRisingLag()) == 0 && m.DrainedInTime()
+}
 
 // describeClients formats the number of clients and their rate limit, if any.
 func (m *measurement) describeClients() string {
@@ -40,7 +42,7 @@ func (m *measurement) describeClients() string {
 
 // measure sends the load l to the running system r while sampling its replication lag, and then waits for replication
 // to finish.
-func (t *benchmark) measure(ctx context.Context, name string, r instance, l load.Load) (*measurement, error) {
+func (t *benchmark) measure(ctx context.Context, name string, r runningSystem, l load.Load) (*measurement, error) {
 	regions := t.BaseTopology().RegionNames()
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
@@ -50,7 +52,7 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 		lag, err = sampleLag(beside, r, regions)
 		return err
 	})
-	responses, err := r.send(ctx, l)
+	responses, err := r.sendLoad(ctx, l)
 	ended := time.Now()
 	stop()
 	if err := errors.Join(err, watching.Wait()); err != nil {
@@ -66,13 +68,13 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 		m.DrainTime, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
 	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.RowsPerRequest,
-		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.FormatDrainTime())
+		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.replicationKeptUp()), 1000*m.Links[0].Lag.Summary.Median, m.FormatDrainTime())
 	return m, err
 }
 
 // sampleLag writes a timestamp in each region ten times a second and reads it in the other regions, until ctx is done.
 // Each returned point is the age in seconds of the stalest timestamp that was read.
-func sampleLag(ctx context.Context, r instance, regions []string) (lag []trend.Point, err error) {
+func sampleLag(ctx context.Context, r runningSystem, regions []string) (lag []trend.Point, err error) {
 	began := time.Now()
 	watching, ctx := errgroup.WithContext(ctx)
 	often := func(do func() error) {
@@ -108,7 +110,7 @@ func sampleLag(ctx context.Context, r instance, regions []string) (lag []trend.P
 
 // maxProbeAge returns the replication lag of region: the age of the oldest probe timestamp that it currently shows from
 // any peer. It returns 0 if some peer's probe row has not arrived yet.
-func maxProbeAge(ctx context.Context, r instance, region string, regions []string) (worst time.Duration, err error) {
+func maxProbeAge(ctx context.Context, r runningSystem, region string, regions []string) (worst time.Duration, err error) {
 	for _, origin := range regions {
 		if region == origin {
 			continue
@@ -131,7 +133,7 @@ func nowMicros() string { return strconv.FormatInt(time.Now().UnixMicro(), 10) }
 
 // awaitReplication writes a sentinel row in each region and waits until every region has all sentinels. Logs are
 // applied in order, so all earlier writes have arrived too (I6).
-func awaitReplication(ctx context.Context, r instance, regions []string) error {
+func awaitReplication(ctx context.Context, r runningSystem, regions []string) error {
 	waiting, ctx := errgroup.WithContext(ctx)
 	for _, origin := range regions {
 		waiting.Go(func() error {

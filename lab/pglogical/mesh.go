@@ -36,11 +36,11 @@ type mesh struct {
 // parent directory for the cluster's files. Its subdirectory bin must hold the binaries.
 func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
 	root := filepath.Join(state, "mesh")
-	if err := clean(ctx, root); err != nil {
+	if err := deleteMesh(ctx, root); err != nil {
 		return fmt.Errorf("clean up after the last mesh: %w", err)
 	}
-	defer func() { err = errors.Join(err, clean(context.WithoutCancel(ctx), root)) }()
-	if err := makeRoot(root, filepath.Join(state, "bin"), world); err != nil {
+	defer func() { err = errors.Join(err, deleteMesh(context.WithoutCancel(ctx), root)) }()
+	if err := createStackDir(root, filepath.Join(state, "bin"), world); err != nil {
 		return fmt.Errorf("make the root of the mesh: %w", err)
 	}
 	m := &mesh{bin: bin}
@@ -53,7 +53,7 @@ func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *t
 		m.stack.Topology().Regions[i].NATS = r.Postgres
 	}
 	defer m.close()
-	if err := m.up(ctx); err != nil {
+	if err := m.startAndConfigure(ctx); err != nil {
 		return err
 	}
 	return do(m)
@@ -61,7 +61,7 @@ func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *t
 
 func discardProgress(string, string) {}
 
-func clean(ctx context.Context, root string) error {
+func deleteMesh(ctx context.Context, root string) error {
 	s, err := stack.Open(root)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -72,7 +72,7 @@ func clean(ctx context.Context, root string) error {
 	return errors.Join(s.Clean(ctx, discardProgress), os.RemoveAll(root))
 }
 
-func makeRoot(root, programs string, world *topology.Topology) error {
+func createStackDir(root, programs string, world *topology.Topology) error {
 	text, err := yaml.Marshal(world)
 	if err != nil {
 		return err
@@ -86,8 +86,8 @@ func makeRoot(root, programs string, world *topology.Topology) error {
 		os.Symlink(programs, filepath.Join(root, ".pangea", "bin")))
 }
 
-// settings are the Postgres settings that pglogical requires, plus enough connections for pgbench.
-var settings = []string{
+// postgresSettings are the Postgres settings that pglogical requires, plus enough connections for pgbench.
+var postgresSettings = []string{
 	"wal_level = logical",
 	"track_commit_timestamp = on",
 	"shared_preload_libraries = 'pglogical'",
@@ -97,13 +97,13 @@ var settings = []string{
 	"max_connections = 300",
 }
 
-// up starts and connects the mesh. It restarts the nodes once, because some settings take effect only at startup.
-func (m *mesh) up(ctx context.Context) error {
-	if err := m.start(ctx); err != nil {
+// startAndConfigure starts and connects the mesh. It restarts the nodes once, because some settings take effect only at startup.
+func (m *mesh) startAndConfigure(ctx context.Context) error {
+	if err := m.startNodes(ctx); err != nil {
 		return err
 	}
 	for name := range m.nodes {
-		for _, setting := range settings {
+		for _, setting := range postgresSettings {
 			if err := m.exec(ctx, name, "ALTER SYSTEM SET "+setting); err != nil {
 				return err
 			}
@@ -113,16 +113,16 @@ func (m *mesh) up(ctx context.Context) error {
 	if err := m.stack.Down(ctx, discardProgress); err != nil {
 		return err
 	}
-	if err := m.start(ctx); err != nil {
+	if err := m.startNodes(ctx); err != nil {
 		return err
 	}
 	if err := m.stack.Start(ctx, "toxiproxy"); err != nil {
 		return err
 	}
-	return m.connect(ctx)
+	return m.subscribeNodes(ctx)
 }
 
-func (m *mesh) start(ctx context.Context) (err error) {
+func (m *mesh) startNodes(ctx context.Context) (err error) {
 	m.nodes = map[string]*sql.DB{}
 	for _, name := range m.stack.Topology().RegionNames() {
 		if err := m.stack.Start(ctx, "postgres-"+name); err != nil {

@@ -14,15 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// pangea returns the Pangea side of the comparison: a fresh world whose regions are loaded directly by wrk.
-func pangea(l *experiment.Lab) system {
-	return system{
-		name: pangeaName, clients: []int{32, 64, 128, 256}, batchClients: []int{4, 8, 16, 32},
-		start: func(ctx context.Context, do func(instance) error) error {
+// pangeaSystem returns the Pangea side of the comparison: a fresh world whose regions are loaded directly by wrk.
+func pangeaSystem(l *experiment.Lab) systemUnderTest {
+	return systemUnderTest{
+		name: pangeaName, clientCountsToTry: []int{32, 64, 128, 256}, batchClientCountsToTry: []int{4, 8, 16, 32},
+		withInstance: func(ctx context.Context, do func(runningSystem) error) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxIdleConns}, Timeout: 10 * time.Second}
 				defer client.CloseIdleConnections()
-				return do(world{w, client})
+				return do(runningPangea{w, client})
 			})
 		},
 	}
@@ -31,25 +31,25 @@ func pangea(l *experiment.Lab) system {
 // maxIdleConns is the number of idle connections that the client keeps to each region or node.
 const maxIdleConns = 64
 
-type world struct {
+type runningPangea struct {
 	*experiment.World
 	client *http.Client
 }
 
-func (w world) send(ctx context.Context, l load.Load) (load.ResponseStats, error) {
+func (w runningPangea) sendLoad(ctx context.Context, l load.Load) (load.ResponseStats, error) {
 	return l.Send(ctx, w.Topology.Regions...)
 }
 
-func (w world) processes() (meter.ProcessSet, []string) {
+func (w runningPangea) processes() (meter.ProcessSet, []string) {
 	return w.Processes, []string{"region", "postgres"}
 }
 
-func (w world) put(ctx context.Context, region, key, value string) error {
+func (w runningPangea) put(ctx context.Context, region, key, value string) error {
 	_, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.PutProfile(key, []byte(value)))
 	return err
 }
 
-func (w world) get(ctx context.Context, region, key string) (string, error) {
+func (w runningPangea) get(ctx context.Context, region, key string) (string, error) {
 	response, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.Read("profile", key))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
@@ -57,7 +57,7 @@ func (w world) get(ctx context.Context, region, key string) (string, error) {
 	return string(response.Value), err
 }
 
-func (w world) countDifferingKeys(ctx context.Context) (int, error) {
+func (w runningPangea) countDifferingKeys(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	found, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), w.Topology.URLs(), w.Out())

@@ -12,23 +12,23 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
-// pglogical returns the baseline of the comparison: a fresh mesh with one node per region, loaded by pgbench.
-func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
-	return system{
-		name: baselineName, clients: []int{4, 8, 16, 32}, batchClients: []int{1, 2, 4, 8},
-		start: func(ctx context.Context, do func(instance) error) error {
+// pglogicalSystem returns the baseline of the comparison: a fresh mesh with one node per region, loaded by pgbench.
+func pglogicalSystem(l *experiment.Lab, bin postgres.Binaries) systemUnderTest {
+	return systemUnderTest{
+		name: baselineName, clientCountsToTry: []int{4, 8, 16, 32}, batchClientCountsToTry: []int{1, 2, 4, 8},
+		withInstance: func(ctx context.Context, do func(runningSystem) error) error {
 			return withMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.BaseTopology(), func(m *mesh) error { return do(m) })
 		},
 	}
 }
 
-// upsert is the write statement used by mesh.put and by the pgbench scripts.
-const upsert = `INSERT INTO profile (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = EXCLUDED.value`
+// upsertSQL is the write statement used by mesh.put and by the pgbench scripts.
+const upsertSQL = `INSERT INTO profile (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = EXCLUDED.value`
 
 func (m *mesh) processes() (meter.ProcessSet, []string) { return m.stack, []string{"postgres"} }
 
 func (m *mesh) put(ctx context.Context, node, key, value string) error {
-	return m.exec(ctx, node, upsert, key, value)
+	return m.exec(ctx, node, upsertSQL, key, value)
 }
 
 func (m *mesh) get(ctx context.Context, node, key string) (value string, err error) {

@@ -19,18 +19,18 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// maxRows limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
-const maxRows = 127
+// maxRowsPerTransaction limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
+const maxRowsPerTransaction = 127
 
-// send runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
+// sendLoad runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
 // counted.
-func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, err error) {
+func (m *mesh) sendLoad(ctx context.Context, l load.Load) (sum load.ResponseStats, err error) {
 	dir, err := os.MkdirTemp("", "pangea-pgbench-")
 	if err != nil {
 		return sum, fmt.Errorf("make pgbench's directory: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(script(l.RowsPerRequest)), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l.RowsPerRequest)), 0o644); err != nil {
 		return sum, fmt.Errorf("write pgbench's script: %w", err)
 	}
 	names := m.stack.Topology().RegionNames()
@@ -38,7 +38,7 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, e
 	sending, one := errgroup.WithContext(ctx)
 	for i, name := range names {
 		sending.Go(func() (err error) {
-			if responses[i], err = m.pgbench(one, name, l, l.Seed*len(names)+i, dir); err != nil {
+			if responses[i], err = m.runPgbench(one, name, l, l.Seed*len(names)+i, dir); err != nil {
 				return fmt.Errorf("pgbench on %s: %w", name, err)
 			}
 			return nil
@@ -50,7 +50,7 @@ func (m *mesh) send(ctx context.Context, l load.Load) (sum load.ResponseStats, e
 	return load.SumResponseStats(responses), nil
 }
 
-func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {
+func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {
 	dsn, err := m.stack.DSN(node)
 	if err != nil {
 		return a, err
@@ -74,7 +74,7 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 	done, errDone := parseCount(printed, "number of transactions actually processed")
 	failed, errFailed := parseCount(printed, "number of failed transactions")
 	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.RowsPerRequest), Errors: map[string]uint64{"transactions": failed}}
-	a.P99, err = p99(log, l.Rate > 0)
+	a.P99, err = p99FromLogs(log, l.Rate > 0)
 	return a, errors.Join(errDone, errFailed, err)
 }
 
@@ -86,9 +86,9 @@ func parseCount(printed []byte, what string) (uint64, error) {
 	return strconv.ParseUint(string(found[1]), 10, 64)
 }
 
-// p99 returns the p99 transaction latency from the pgbench logs whose names start with prefix. It excludes the time by
+// p99FromLogs returns the p99 transaction latency from the pgbench logs whose names start with prefix. It excludes the time by
 // which a rate-limited transaction started late.
-func p99(prefix string, paced bool) (time.Duration, error) {
+func p99FromLogs(prefix string, paced bool) (time.Duration, error) {
 	files, err := filepath.Glob(prefix + ".*")
 	if err != nil {
 		return 0, err
@@ -126,10 +126,10 @@ func parseLatency(words []string, paced bool) (us int64, ok bool) {
 	return total - late, err == nil
 }
 
-// script returns a pgbench script that upserts the given number of rows in one statement, which is the cheapest way.
+// pgbenchScript returns a pgbench script that upserts the given number of rows in one statement, which is the cheapest way.
 // The statement deduplicates keys, as ON CONFLICT requires, and sorts them to avoid deadlocks with other transactions
 // and with the apply workers.
-func script(rows int) string {
+func pgbenchScript(rows int) string {
 	var text strings.Builder
 	var values []string
 	for i := range rows {
@@ -137,7 +137,7 @@ func script(rows int) string {
 		values = append(values, fmt.Sprintf("(:k%d, :v%d)", i, i))
 	}
 	if rows == 1 {
-		return text.String() + strings.NewReplacer("$1", ":k0", "$2", ":v0").Replace(upsert) + ";\n"
+		return text.String() + strings.NewReplacer("$1", ":k0", "$2", ":v0").Replace(upsertSQL) + ";\n"
 	}
 	return text.String() + `INSERT INTO profile (key, value) ` +
 		`SELECT DISTINCT ON (key) key, value FROM (VALUES ` + strings.Join(values, ", ") + `) AS row (key, value) ORDER BY key ` +

@@ -12,12 +12,12 @@ import (
 
 // comparison holds all results of the benchmark.
 type comparison struct {
-	Duration   time.Duration      `json:"duration_ns"` // duration of one measurement
-	Batch      int                `json:"batch"`       // rows per batch
-	RoundCount int                `json:"wanted"`      // number of rounds requested
-	Search     []*measurement     `json:"search"`
-	Rounds     []*measurement     `json:"rounds"`
-	Everyday   []*fixedRateResult `json:"everyday"`
+	Duration           time.Duration      `json:"duration_ns"` // duration of one measurement
+	RowsPerBatch       int                `json:"batch"`       // rows per batch
+	RoundCount         int                `json:"wanted"`      // number of rounds requested
+	TuningRuns         []*measurement     `json:"search"`
+	Rounds             []*measurement     `json:"rounds"`
+	TypicalRateResults []*fixedRateResult `json:"everyday"`
 }
 
 // The names of the systems.
@@ -26,7 +26,7 @@ const pangeaName, baselineName = "Pangea", "pglogical"
 // minSpeedup is the throughput that Pangea must sustain, as a multiple of pglogical's.
 const minSpeedup = 2
 
-const about = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as possible:
+const methodDescription = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as possible:
 Pangea by wrk straight at the regions, and a mesh of pglogical (last_update_wins) by pgbench, with the client
 count that is best for each. In a round a system that does not keep up with its clients is measured again at nine tenths of its pace,
 until it does, %d times at most. Both have the same Postgres with the same settings, to which the mesh adds
@@ -37,47 +37,47 @@ what is flat counts; of a round in which the peer never is, its slowest measurem
 one-way delay, and up to 100 ms of the probe's own interval, in it. A batch is a request to /batch, and a transaction of one statement to
 pgbench; its p99 is that of the whole.`
 
-const aboutEveryday = `Upserts of one row, Zipf %g over %d keys, in all regions by turns, at rates that a world has all day: Pangea straight at
+const typicalRatesDescription = `Upserts of one row, Zipf %g over %d keys, in all regions by turns, at rates that a world has all day: Pangea straight at
 the regions, and a mesh of pglogical (last_update_wins), whose subscribers commit without waiting for their disk. Both have the same Postgres with the same
 settings, to which the mesh adds what logical replication needs, and the same links by toxiproxy. Each system starts from nothing, alone on the
 machine, and is measured at each rate for %v.`
 
-func (c *comparison) record() *report.Record {
+func (c *comparison) buildRecord() *report.Record {
 	r := &report.Record{
 		Title:       "Pangea against " + baselineName,
-		Description: fmt.Sprintf(about, load.ZipfExponent, load.DefaultKeyCount, maxAttempts, c.Duration, load.MaxDrainTime),
+		Description: fmt.Sprintf(methodDescription, load.ZipfExponent, load.DefaultKeyCount, maxAttempts, c.Duration, load.MaxDrainTime),
 		Figures:     c,
 	}
 	if len(c.Rounds) == 0 {
-		r.Description = fmt.Sprintf(aboutEveryday, load.ZipfExponent, load.DefaultKeyCount, c.Duration/3)
+		r.Description = fmt.Sprintf(typicalRatesDescription, load.ZipfExponent, load.DefaultKeyCount, c.Duration/3)
 	}
-	for _, m := range slices.Concat(c.Search, c.Rounds) {
+	for _, m := range slices.Concat(c.TuningRuns, c.Rounds) {
 		if m.System == pangeaName {
 			r.Writes += m.Writes
 		}
 	}
-	for _, d := range c.Everyday {
+	for _, d := range c.TypicalRateResults {
 		if d.System == pangeaName {
 			r.Writes += uint64(d.Writes) //nolint:gosec // a count
 		}
 	}
-	if len(c.Everyday) > 0 {
-		r.Tables = append(r.Tables, c.everydayTable(r))
+	if len(c.TypicalRateResults) > 0 {
+		r.Tables = append(r.Tables, c.typicalRatesTable(r))
 	}
-	for _, rows := range []int{1, c.Batch} {
+	for _, rows := range []int{1, c.RowsPerBatch} {
 		if len(c.Rounds) == 0 {
 			break
 		}
 		r.Tables = append(r.Tables, c.table(rows))
-		c.claim(r, rows)
+		c.addAssertions(r, rows)
 	}
-	if len(c.Search) > 0 {
-		r.Tables = append(r.Tables, searchTable(c.Search))
+	if len(c.TuningRuns) > 0 {
+		r.Tables = append(r.Tables, tuningRunsTable(c.TuningRuns))
 	}
 	return r
 }
 
-func caption(rows int) string {
+func batchSizeCaption(rows int) string {
 	if rows == 1 {
 		return "single writes"
 	}
@@ -86,13 +86,13 @@ func caption(rows int) string {
 
 func (c *comparison) table(rows int) report.Table {
 	t := report.Table{
-		Caption: caption(rows),
+		Caption: batchSizeCaption(rows),
 		Header:  []string{"system", "round", "clients", "writes/s", "flat", "p99 ms", "lag p50 ms", "lag slope ms/s", "drain", "keys differ", "failed"},
 	}
 	for _, name := range []string{pangeaName, baselineName} {
 		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
-			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
+			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.replicationKeptUp()), report.Milliseconds(m.P99),
 				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.FormatDrainTime(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
@@ -101,14 +101,14 @@ func (c *comparison) table(rows int) report.Table {
 		}
 		t.Add(name, "median", "", sustained)
 	}
-	t.Add("ratio", "", "", c.ratioText(rows))
+	t.Add("ratio", "", "", c.formatThroughputRatio(rows))
 	return t
 }
 
-func searchTable(tried []*measurement) report.Table {
+func tuningRunsTable(tried []*measurement) report.Table {
 	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
 	for _, m := range tried {
-		t.Add(m.System, m.Load.RowsPerRequest, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.FormatDrainTime())
+		t.Add(m.System, m.Load.RowsPerRequest, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.replicationKeptUp()), report.Milliseconds(m.P99), m.FormatDrainTime())
 	}
 	return t
 }
@@ -125,15 +125,15 @@ func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
 	of := c.measurementsOf(name, rows)
 	for i, m := range of {
 		last := i == len(of)-1 || of[i+1].Round != m.Round
-		if m.keptUp() || last && name == baselineName {
+		if m.replicationKeptUp() || last && name == baselineName {
 			rates = append(rates, m.AchievedRate)
 		}
 	}
 	return rates
 }
 
-// ratio returns Pangea's median sustained rate divided by pglogical's, or 0 if either has none.
-func (c *comparison) ratio(rows int) float64 {
+// throughputRatio returns Pangea's median sustained rate divided by pglogical's, or 0 if either has none.
+func (c *comparison) throughputRatio(rows int) float64 {
 	pangea, other := trend.Summarise(c.sustainedRates(pangeaName, rows)), trend.Summarise(c.sustainedRates(baselineName, rows))
 	if other.Count == 0 {
 		return 0
@@ -141,21 +141,21 @@ func (c *comparison) ratio(rows int) float64 {
 	return pangea.Median / other.Median
 }
 
-func (c *comparison) ratioText(rows int) string {
-	if ratio := c.ratio(rows); ratio > 0 {
+func (c *comparison) formatThroughputRatio(rows int) string {
+	if ratio := c.throughputRatio(rows); ratio > 0 {
 		return fmt.Sprintf("%.2f", ratio)
 	}
 	return "none: the lag of Pangea was never flat"
 }
 
-// claim adds assertions about throughput and convergence at the given batch size to the result record r.
-func (c *comparison) claim(r *report.Record, rows int) {
-	r.ClaimTiming(c.ratio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), minSpeedup, baselineName), "ratio %s", c.ratioText(rows))
+// addAssertions adds assertions about throughput and convergence at the given batch size to the result record r.
+func (c *comparison) addAssertions(r *report.Record, rows int) {
+	r.ClaimTiming(c.throughputRatio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", batchSizeCaption(rows), minSpeedup, baselineName), "ratio %s", c.formatThroughputRatio(rows))
 	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)
 	for _, m := range c.measurementsOf(pangeaName, rows) {
 		differing += m.DifferingKeys
 		drain = max(drain, m.DrainTime)
 	}
-	r.ClaimTiming(flat == c.RoundCount, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
-	r.Claim(differing == 0, caption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
+	r.ClaimTiming(flat == c.RoundCount, batchSizeCaption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
+	r.Claim(differing == 0, batchSizeCaption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
 }

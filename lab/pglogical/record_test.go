@@ -49,17 +49,17 @@ func in(round int, all ...*measurement) []*measurement {
 // What keeps up counts. A round without it counts for the peer, at its slowest, and not
 // for Pangea.
 func TestComparison_FavoursThePeer(t *testing.T) {
-	c := &comparison{RoundCount: 3, Batch: 100, Rounds: slices.Concat(
+	c := &comparison{RoundCount: 3, RowsPerBatch: 100, Rounds: slices.Concat(
 		in(1, flat(pangeaName, 1, 9000)), in(2, growing(pangeaName, 1, 90000), flat(pangeaName, 1, 8000)), in(3, growing(pangeaName, 1, 90000), growing(pangeaName, 1, 7000)),
 		in(1, flat(baselineName, 1, 4000)), in(2, growing(baselineName, 1, 4500), growing(baselineName, 1, 4250)), in(3, growing(baselineName, 1, 5100), flat(baselineName, 1, 4600)),
 	)}
-	if got := c.ratio(1); got != 2 {
+	if got := c.throughputRatio(1); got != 2 {
 		t.Errorf("got a ratio of %v, want 8500 to 4250", got)
 	}
-	if got := c.ratio(100); got != 0 {
+	if got := c.throughputRatio(100); got != 0 {
 		t.Errorf("got a ratio of %v of nothing", got)
 	}
-	claims := c.record().Claims
+	claims := c.buildRecord().Claims
 	if !claims[0].Held || !strings.Contains(claims[0].Found, "2.00") || claims[1].Held {
 		t.Errorf("got %+v, want 2.00, and the second broken by the round in which nothing is flat", claims[:2])
 	}
@@ -69,14 +69,14 @@ func TestComparison_FavoursThePeer(t *testing.T) {
 func TestComparison_EverydayRates(t *testing.T) {
 	c := &comparison{}
 	for round, cpu := range []time.Duration{3, 1, 2} {
-		for _, rate := range everydayRates {
-			c.Everyday = append(c.Everyday,
+		for _, rate := range typicalWriteRates {
+			c.TypicalRateResults = append(c.TypicalRateResults,
 				&fixedRateResult{System: pangeaName, Round: round, Rate: rate, Writes: 1000, CPU: cpu * time.Second, P99: 4 * time.Millisecond},
 				&fixedRateResult{System: baselineName, Round: round, Rate: rate, Writes: 1000, CPU: time.Duration(rate/100+1) * time.Second, P99: 4 * time.Millisecond})
 		}
 	}
 	var held []string
-	for _, claim := range c.record().Claims {
+	for _, claim := range c.buildRecord().Claims {
 		if claim.Held {
 			held = append(held, claim.Found)
 		}

@@ -21,8 +21,8 @@ var schema = []string{
 	"CREATE TABLE profile (key text PRIMARY KEY, value text NOT NULL) WITH (fillfactor = 80)",
 }
 
-// connect makes every node a provider, and subscribes each node to all other nodes.
-func (m *mesh) connect(ctx context.Context) error {
+// subscribeNodes makes every node a provider, and subscribes each node to all other nodes.
+func (m *mesh) subscribeNodes(ctx context.Context) error {
 	world := m.stack.Topology()
 	for _, r := range world.Regions {
 		for _, statement := range schema {

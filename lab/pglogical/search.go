@@ -12,39 +12,39 @@ import (
 const (
 	// bisectionSteps is the number of steps in the binary search for the highest sustainable rate.
 	bisectionSteps = 5
-	// margin scales down the rate found in the short tuning runs before the full-length rounds use it. A rate that
+	// rateSafetyFactor scales down the rate found in the short tuning runs before the full-length rounds use it. A rate that
 	// holds briefly may not hold for longer.
-	margin = 0.95
+	rateSafetyFactor = 0.95
 )
 
 // findBestLoad returns the load with the client count and rate at which the system s performs best. If the flag
 // -clients is set, it uses that count without trying others.
-func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.Load, error) {
+func (t *benchmark) findBestLoad(ctx context.Context, s systemUnderTest, rows int) (load.Load, error) {
 	l := load.Load{Operation: load.Put, RowsPerRequest: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.results.Duration}
 	if l.Connections > 0 {
 		return l, nil
 	}
-	t.Logf("search, %s: %s starts", caption(rows), s.name)
+	t.Logf("search, %s: %s starts", batchSizeCaption(rows), s.name)
 	var tried []*measurement
-	err := s.start(ctx, func(r instance) (err error) {
-		tried, err = t.search(ctx, s, r, l.WithRate(0, t.Duration("search")))
+	err := s.withInstance(ctx, func(r runningSystem) (err error) {
+		tried, err = t.tuneClientsAndRate(ctx, s, r, l.WithRate(0, t.Duration("search")))
 		return err
 	})
 	if err != nil {
 		return l, fmt.Errorf("%s: %w", s.name, err)
 	}
-	t.results.Search = append(t.results.Search, tried...)
+	t.results.TuningRuns = append(t.results.TuningRuns, tried...)
 	found := bestMeasurement(tried)
-	l.Connections, l.Rate = found.Load.Connections, found.Load.Rate*margin
+	l.Connections, l.Rate = found.Load.Connections, found.Load.Rate*rateSafetyFactor
 	return l, nil
 }
 
-// search tries each client count. If replication does not keep up with the fastest count, it bisects for a sustainable
+// tuneClientsAndRate tries each client count. If replication does not keep up with the fastest count, it bisects for a sustainable
 // rate.
-func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Load) (tried []*measurement, err error) {
-	clients := s.clients
+func (t *benchmark) tuneClientsAndRate(ctx context.Context, s systemUnderTest, r runningSystem, l load.Load) (tried []*measurement, err error) {
+	clients := s.clientCountsToTry
 	if l.RowsPerRequest > 1 {
-		clients = s.batchClients
+		clients = s.batchClientCountsToTry
 	}
 	for _, l.Connections = range clients {
 		m, err := t.measure(ctx, s.name, r, l)
@@ -54,7 +54,7 @@ func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Loa
 		tried = append(tried, m)
 	}
 	fastest := slices.MaxFunc(tried, byRate)
-	if fastest.keptUp() {
+	if fastest.replicationKeptUp() {
 		return tried, nil
 	}
 	l.Connections = fastest.Load.Connections
@@ -66,7 +66,7 @@ func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Loa
 			return nil, err
 		}
 		tried = append(tried, m)
-		if m.keptUp() {
+		if m.replicationKeptUp() {
 			low = l.Rate
 		} else {
 			high = l.Rate
@@ -78,7 +78,7 @@ func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Loa
 // bestMeasurement returns the fastest measurement in which replication kept up, or the fastest overall if there is
 // none.
 func bestMeasurement(tried []*measurement) *measurement {
-	flat := slices.DeleteFunc(slices.Clone(tried), func(m *measurement) bool { return !m.keptUp() })
+	flat := slices.DeleteFunc(slices.Clone(tried), func(m *measurement) bool { return !m.replicationKeptUp() })
 	if len(flat) == 0 {
 		flat = tried
 	}
