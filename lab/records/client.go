@@ -8,12 +8,12 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-func (t *trial) sendRequest(r request.Request) (request.Response, error) {
+func (t *experimentRun) sendRequest(r request.Request) (request.Response, error) {
 	return t.Regions[t.Topology.RegionNames()[0]].Call(r)
 }
 
 // sendBatches sends n writes in batches of the given size. The callback line returns the JSON of the i-th write.
-func (t *trial) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
+func (t *experimentRun) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte
 		lines := min(size, n-from)
@@ -27,13 +27,13 @@ func (t *trial) sendBatches(ctx context.Context, n, size int, line func(i int) s
 		if done := bytes.Count(a.NDJSONBody, []byte(`{"status":200`)); done != lines {
 			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.NDJSONBody)
 		}
-		t.Written += uint64(lines)
+		t.BatchedWriteCount += uint64(lines)
 	}
 	return nil
 }
 
 // populate sends n writes and waits until all regions have applied them.
-func (t *trial) populate(ctx context.Context, n int, line func(i int) string) error {
+func (t *experimentRun) populate(ctx context.Context, n int, line func(i int) string) error {
 	const part = 100_000 // wait for replication after this many writes, so that peers keep up
 	for from := 0; from < n; from += part {
 		t.Logf("writing %d of %d", from, n)

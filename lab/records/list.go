@@ -10,10 +10,10 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// listing is the result of paging through all records once.
-type listing struct {
-	Keys          int           `json:"keys"`
-	Listed        int           `json:"listed"`   // keys returned in the expected position
+// listingResult is the result of paging through all records once.
+type listingResult struct {
+	KeysWritten   int           `json:"keys"`
+	ListedInOrder int           `json:"listed"`   // keys returned in the expected position
 	OutOfOrder    int           `json:"wrong"`    // keys returned in any other position
 	FirstPagesP50 time.Duration `json:"first_ns"` // median latency of the first hundred pages
 	LastPagesP50  time.Duration `json:"last_ns"`
@@ -21,32 +21,32 @@ type listing struct {
 
 func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
 
-// list writes the test records, pages through them to check their order, and times the first and last pages.
-func (t *trial) list(ctx context.Context) error {
+// measureListing writes the test records, pages through them to check their order, and times the first and last pages.
+func (t *experimentRun) measureListing(ctx context.Context) error {
 	l := &t.Listing
-	l.Keys = t.Int("keys")
-	err := t.populate(ctx, l.Keys, func(i int) string {
+	l.KeysWritten = t.Int("keys")
+	err := t.populate(ctx, l.KeysWritten, func(i int) string {
 		return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":{"n":%d}}`, listedKey(i), i)
 	})
 	if err != nil {
 		return err
 	}
-	t.Logf("listing %d records", l.Keys)
+	t.Logf("listing %d records", l.KeysWritten)
 	var starts []string
 	for after, more := "", true; more && ctx.Err() == nil; more = after != "" {
 		starts = append(starts, after)
-		if after, err = t.countPage(after); err != nil {
+		if after, err = t.checkPageOrder(after); err != nil {
 			return err
 		}
 	}
 	return t.timePages(starts[:min(len(starts), 100)], starts[max(0, len(starts)-100):])
 }
 
-func (t *trial) readPage(after string) (request.Response, error) {
+func (t *experimentRun) readPage(after string) (request.Response, error) {
 	return t.sendRequest(request.List("profile", request.Range{Prefix: "listed:", After: after, PageSize: 100}))
 }
 
-func (t *trial) countPage(after string) (next string, err error) {
+func (t *experimentRun) checkPageOrder(after string) (next string, err error) {
 	a, err := t.readPage(after)
 	if err != nil {
 		return "", err
@@ -54,8 +54,8 @@ func (t *trial) countPage(after string) (next string, err error) {
 	var items []struct{ Key string }
 	err = json.Unmarshal(a.Items, &items)
 	for _, item := range items {
-		if l := &t.Listing; item.Key == listedKey(l.Listed) {
-			l.Listed++
+		if l := &t.Listing; item.Key == listedKey(l.ListedInOrder) {
+			l.ListedInOrder++
 		} else {
 			l.OutOfOrder++
 		}
@@ -64,7 +64,7 @@ func (t *trial) countPage(after string) (next string, err error) {
 }
 
 // timePages times the first and the last pages alternately, so that noise on the machine affects both equally.
-func (t *trial) timePages(first, last []string) error {
+func (t *experimentRun) timePages(first, last []string) error {
 	var took [2][]time.Duration
 	for i := range first {
 		for end, after := range []string{first[i], last[i]} {

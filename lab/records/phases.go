@@ -10,34 +10,34 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// phase holds the statistics of the write load while one background activity ran.
-type phase struct {
-	Background string             `json:"beside"`
-	Rate       float64            `json:"rate"` // records listed or deleted per second
-	Writes     measure.LatencyRow `json:"writes"`
+// phaseResult holds the statistics of the write load while one background activity ran.
+type phaseResult struct {
+	BackgroundActivity         string             `json:"beside"`
+	BackgroundRecordsPerSecond float64            `json:"rate"` // records listed or deleted per second
+	WriteStats                 measure.LatencyRow `json:"writes"`
 }
 
 // The background activities that run concurrently with the write load.
-const noBackground, reading, deleting = "alone", "beside a reader of pages", "beside deletions"
+const backgroundNone, backgroundListing, backgroundDeletion = "alone", "beside a reader of pages", "beside deletions"
 
-func (t *trial) runPhases(ctx context.Context) error {
+func (t *experimentRun) runPhases(ctx context.Context) error {
 	after := ""
 	steps := map[string]func() error{
-		noBackground: func() error { time.Sleep(100 * time.Millisecond); return nil },
-		reading: func() error {
+		backgroundNone: func() error { time.Sleep(100 * time.Millisecond); return nil },
+		backgroundListing: func() error {
 			a, err := t.readPage(after)
 			after = a.NextCursor
 			return err
 		},
-		deleting: func() error {
-			t.deleted += 100
+		backgroundDeletion: func() error {
+			t.deletedCount += 100
 			return t.sendBatches(ctx, 100, 100, func(i int) string {
-				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listedKey(t.Listing.Keys-t.deleted+i))
+				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listedKey(t.Listing.KeysWritten-t.deletedCount+i))
 			})
 		},
 	}
 	for round := range t.Int("rounds") {
-		for _, beside := range []string{noBackground, reading, deleting} {
+		for _, beside := range []string{backgroundNone, backgroundListing, backgroundDeletion} {
 			t.Logf("round %d: writes %s", round+1, beside)
 			if err := t.runPhase(ctx, beside, steps[beside]); err != nil {
 				return err
@@ -49,9 +49,9 @@ func (t *trial) runPhases(ctx context.Context) error {
 
 // runPhase repeats step, which handles 100 records, under the write load. It then waits until the regions have
 // garbage-collected the tombstones.
-func (t *trial) runPhase(ctx context.Context, beside string, step func() error) error {
+func (t *experimentRun) runPhase(ctx context.Context, beside string, step func() error) error {
 	records, lasts := 0, t.Duration("duration")
-	writes, err := t.underLoad(ctx, func() (err error) {
+	writes, err := t.runUnderLoad(ctx, func() (err error) {
 		for begun := time.Now(); time.Since(begun) < lasts && err == nil && ctx.Err() == nil; records += 100 {
 			err = step()
 		}
@@ -60,10 +60,10 @@ func (t *trial) runPhase(ctx context.Context, beside string, step func() error) 
 	if err != nil {
 		return err
 	}
-	if beside == noBackground {
+	if beside == backgroundNone {
 		records = 0
 	}
-	t.Phases = append(t.Phases, phase{beside, float64(records) / lasts.Seconds(), writes})
+	t.Phases = append(t.Phases, phaseResult{beside, float64(records) / lasts.Seconds(), writes})
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}
@@ -71,8 +71,8 @@ func (t *trial) runPhase(ctx context.Context, beside string, step func() error) 
 	return err
 }
 
-// underLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
-func (t *trial) underLoad(ctx context.Context, do func() error) (measure.LatencyRow, error) {
+// runUnderLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
+func (t *experimentRun) runUnderLoad(ctx context.Context, do func() error) (measure.LatencyRow, error) {
 	cfg := t.NewLoadConfig("load", workload.DefaultMix)
 	cfg.Workload.ReadPercent, cfg.Targets, cfg.Regions = 0, gen.RegionEndpoints(t.Topology), nil
 	load, err := gen.New(cfg)

@@ -43,36 +43,36 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// findings holds the measurements of one run.
-type findings struct {
-	Listing         listing   `json:"listing"`
-	Phases          []phase   `json:"turns"`
-	Removals        []removal `json:"removals"`
-	Written         uint64    `json:"written"` // number of writes sent in batches
-	FinalDifference string    `json:"difference"`
+// experimentResults holds the measurements of one run.
+type experimentResults struct {
+	Listing              listingResult   `json:"listing"`
+	Phases               []phaseResult   `json:"turns"`
+	Removals             []removalResult `json:"removals"`
+	BatchedWriteCount    uint64          `json:"written"` // number of writes sent in batches
+	FinalStateDifference string          `json:"difference"`
 }
 
-// trial is the state of one run of the experiment. Its client uses the first region.
-type trial struct {
+// experimentRun is the state of one run of the experiment. Its client uses the first region.
+type experimentRun struct {
 	*experiment.World
-	findings
-	deleted int // number of listed records deleted so far
+	experimentResults
+	deletedCount int // number of listed records deleted so far
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	t := &trial{}
+	t := &experimentRun{}
 	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		t.World = w
-		for _, step := range []func(context.Context) error{t.list, t.runPhases, t.expireSessions, t.deleteSessions, t.deleteSet} {
+		for _, step := range []func(context.Context) error{t.measureListing, t.runPhases, t.expireSessions, t.deleteSessions, t.deleteLargeTagSet} {
 			if err := step(ctx); err != nil {
 				return err
 			}
 		}
-		t.FinalDifference = w.StateDifference(ctx)
+		t.FinalStateDifference = w.StateDifference(ctx)
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	return l.SaveRecord(t.record())
+	return l.SaveRecord(t.buildRecord())
 }

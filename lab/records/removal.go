@@ -13,25 +13,25 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// removal measures how fast the rows of deleted or expired records are garbage-collected.
-type removal struct {
+// removalResult measures how fast the rows of deleted or expired records are garbage-collected.
+type removalResult struct {
 	Description string             `json:"what"`
 	RowsBefore  int64              `json:"had"`     // rows before the removal, summed over all regions
 	RowsLeft    int64              `json:"left"`    // rows that remain at the end
 	Elapsed     time.Duration      `json:"took_ns"` // time from the last expiry or deletion until no rows remained
-	Writes      measure.LatencyRow `json:"writes"`  // statistics of the concurrent write load
+	WriteStats  measure.LatencyRow `json:"writes"`  // statistics of the concurrent write load
 }
 
 // purgeTimeout is how long the regions may take to garbage-collect all rows.
 const purgeTimeout = 10 * time.Minute
 
-// tables lists the SQL tables that can hold rows of a deleted record: one per deletable data class, and "life" for
+// recordTableNames lists the SQL tables that can hold rows of a deleted record: one per deletable data class, and "life" for
 // tombstones and expiry times.
-const tables = "profile counter tags prefs text_run life"
+const recordTableNames = "profile counter tags prefs text_run life"
 
-// sessionWrite returns the data class of the i-th simulated user session, and the JSON fields of a batch operation that
+// sessionWriteJSON returns the data class of the i-th simulated user session, and the JSON fields of a batch operation that
 // writes it.
-func sessionWrite(i int) (class, write string) {
+func sessionWriteJSON(i int) (class, write string) {
 	write = []string{
 		`"op":"profile.put","value":{"user":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`,
 		`"op":"prefs.patch","value":{"user":1,"role":"a"}`, `"op":"text.splice","insert":"a"`,
@@ -40,16 +40,16 @@ func sessionWrite(i int) (class, write string) {
 	return class, write
 }
 
-func (t *trial) writeSessions(ctx context.Context, prefix, more string) error {
+func (t *experimentRun) writeSessions(ctx context.Context, prefix, more string) error {
 	return t.populate(ctx, t.Int("sessions"), func(i int) string {
-		_, write := sessionWrite(i)
+		_, write := sessionWriteJSON(i)
 		return fmt.Sprintf(`{"key":"%s:%d",%s%s}`, prefix, i, write, more)
 	})
 }
 
 // expireSessions writes sessions that all expire at the same time, late enough for the writes to finish, and measures
 // their removal.
-func (t *trial) expireSessions(ctx context.Context) error {
+func (t *experimentRun) expireSessions(ctx context.Context) error {
 	end := time.Now().Add(5*time.Second + time.Duration(t.Int("sessions"))*400*time.Microsecond)
 	if err := t.writeSessions(ctx, "ended", fmt.Sprintf(`,"expires":%q`, end.Format(time.RFC3339Nano))); err != nil {
 		return err
@@ -60,19 +60,19 @@ func (t *trial) expireSessions(ctx context.Context) error {
 	})
 }
 
-func (t *trial) deleteSessions(ctx context.Context) error {
+func (t *experimentRun) deleteSessions(ctx context.Context) error {
 	if err := t.writeSessions(ctx, "deleted", ""); err != nil {
 		return err
 	}
 	return t.measureRemoval(ctx, fmt.Sprintf("%d records were deleted", t.Int("sessions")), "deleted", func() error {
 		return t.sendBatches(ctx, t.Int("sessions"), 100, func(i int) string {
-			class, _ := sessionWrite(i)
+			class, _ := sessionWriteJSON(i)
 			return fmt.Sprintf(`{"op":"%s.delete","key":"deleted:%d"}`, class, i)
 		})
 	})
 }
 
-func (t *trial) deleteSet(ctx context.Context) error {
+func (t *experimentRun) deleteLargeTagSet(ctx context.Context) error {
 	err := t.populate(ctx, t.Int("tags"), func(i int) string { return fmt.Sprintf(`{"op":"tags.add","key":"set:1","tag":"%09d"}`, i) })
 	if err != nil {
 		return err
@@ -85,27 +85,27 @@ func (t *trial) deleteSet(ctx context.Context) error {
 
 // measureRemoval measures how long the regions take to purge all rows with the key prefix, under a write load. The
 // callback do must delete those records, or wait for them to expire.
-func (t *trial) measureRemoval(ctx context.Context, what, prefix string, do func() error) (err error) {
-	r := removal{Description: what}
-	if r.RowsBefore, err = t.countRows(ctx, prefix, tables, "all"); err != nil {
+func (t *experimentRun) measureRemoval(ctx context.Context, what, prefix string, do func() error) (err error) {
+	r := removalResult{Description: what}
+	if r.RowsBefore, err = t.countRows(ctx, prefix, recordTableNames, "all"); err != nil {
 		return err
 	}
 	t.Logf("waiting until none of %d rows is left after %s", r.RowsBefore, what)
-	r.Writes, err = t.underLoad(ctx, func() (err error) {
+	r.WriteStats, err = t.runUnderLoad(ctx, func() (err error) {
 		if err = do(); err == nil {
-			r.Elapsed, err = t.awaitNoRows(ctx, prefix, tables)
+			r.Elapsed, err = t.awaitNoRows(ctx, prefix, recordTableNames)
 		}
 		return err
 	})
 	if err == nil {
-		r.RowsLeft, err = t.countRows(ctx, prefix, tables, "all")
+		r.RowsLeft, err = t.countRows(ctx, prefix, recordTableNames, "all")
 	}
 	t.Removals = append(t.Removals, r)
 	return err
 }
 
 // awaitNoRows waits until the tables have no row with the key prefix, or until purgeTimeout has passed.
-func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Duration, error) {
+func (t *experimentRun) awaitNoRows(ctx context.Context, prefix, tables string) (time.Duration, error) {
 	begun := time.Now()
 	err := experiment.PollUntil(ctx, purgeTimeout, 2*time.Second, func() (bool, error) {
 		n, err := t.countRows(ctx, prefix, tables, "1")
@@ -119,7 +119,7 @@ func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Du
 
 // countRows counts the rows whose keys start with prefix and a colon, in the given tables of all regions. limit is the
 // SQL LIMIT for each table.
-func (t *trial) countRows(ctx context.Context, prefix, tables, limit string) (sum int64, err error) {
+func (t *experimentRun) countRows(ctx context.Context, prefix, tables, limit string) (sum int64, err error) {
 	var counts []string
 	for table := range strings.FieldsSeq(tables) {
 		counts = append(counts, fmt.Sprintf("(select count(*) from (select from %s where key > $1 || ':' and key < $1 || ';' limit %s) found)", table, limit))
