@@ -48,8 +48,8 @@ func holdTheirClaims(t *testing.T, experiments [][]string) {
 				t.Errorf("%s: twice it did not hold that %s: the reads prove nothing", args[0], control)
 			}
 		}
-		if r.Writes == 0 || len(r.Claims) == 0 || len(r.Tables) == 0 {
-			t.Errorf("%s: %d writes, %d claims", args[0], r.Writes, len(r.Claims))
+		if r.AcknowledgedWrites == 0 || len(r.Assertions) == 0 || len(r.Tables) == 0 {
+			t.Errorf("%s: %d writes, %d claims", args[0], r.AcknowledgedWrites, len(r.Assertions))
 		}
 		noneButOfSpeed(t, r)
 	}
@@ -76,7 +76,7 @@ func controlOf(experiment string) string {
 
 // holds reports whether the claim with that text holds.
 func holds(r *report.Record, text string) bool {
-	return slices.ContainsFunc(r.Claims, func(c report.Claim) bool { return c.Held && strings.Contains(c.Text, text) })
+	return slices.ContainsFunc(r.Assertions, func(c report.Assertion) bool { return c.Passed && strings.Contains(c.Text, text) })
 }
 
 // apart gives the regions distances at which two writes can pass each other.

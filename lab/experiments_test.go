@@ -37,8 +37,8 @@ func TestExperiments_LeaveRecords(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Writes < 300 || len(r.Claims) == 0 || len(r.Tables[0].Rows) == 0 || r.Machine.Commit == "" {
-			t.Errorf("%s: got %d writes, claims %v", name, r.Writes, r.Claims)
+		if r.AcknowledgedWrites < 300 || len(r.Assertions) == 0 || len(r.Tables[0].Rows) == 0 || r.Machine.Commit == "" {
+			t.Errorf("%s: got %d writes, claims %v", name, r.AcknowledgedWrites, r.Assertions)
 		}
 		if _, err := os.Stat(filepath.Join(root, "docs", name+".svg")); err != nil {
 			t.Errorf("its charts: %v", err)
@@ -106,9 +106,9 @@ func TestLoss_OneRoundOnARealStack(t *testing.T) {
 // noneButOfSpeed fails for the broken claims that no machine may break.
 func noneButOfSpeed(t *testing.T, r *report.Record) {
 	t.Helper()
-	for _, c := range r.FailedClaims() {
+	for _, c := range r.FailedAssertions() {
 		if !c.TimingDependent {
-			t.Errorf("%s: %s: %s", r.Name, c.Text, c.Found)
+			t.Errorf("%s: %s: %s", r.Name, c.Text, c.Observed)
 		}
 	}
 }

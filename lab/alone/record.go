@@ -47,17 +47,17 @@ func buildRecord(world *topology.Topology, steps []*loadStep, trouble string) *r
 			"The region and its clients had scheduling priority: %[4]s.",
 			name, len(world.Regions), steps[0].Duration, report.YesNo(!slices.ContainsFunc(steps, func(s *loadStep) bool { return !s.HadRaisedPriority }))),
 		Tables:  []report.Table{latencyTable(cases), throughputTable(cases), cpuTable(name, cases)},
-		Figures: steps,
+		RawData: steps,
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.SummariseBy(rounds, (*loadStep).readP99), trend.SummariseBy(rounds, (*loadStep).writeP99)
-		r.Group(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].routeName())).Headline().ClaimTiming(
+		r.AssertionGroup(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].routeName())).InSummary().AssertTiming(
 			reads.Median < maxReadP99Millis && writes.Median < maxWriteP99Millis,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", maxReadP99Millis, maxWriteP99Millis),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
 	}
 	assertLoadHandled(r, steps)
-	r.Claim(trouble == "", "the region accepts the players as its peers", "%s", cmp.Or(trouble, "they acknowledge a write with X-Ack: all, and no handles have moved"))
+	r.Assert(trouble == "", "the region accepts the players as its peers", "%s", cmp.Or(trouble, "they acknowledge a write with X-Ack: all, and no handles have moved"))
 	return r
 }
 
@@ -67,15 +67,15 @@ func assertLoadHandled(r *report.Record, steps []*loadStep) {
 	var late time.Duration
 	share, visible := 1.0, 0.0
 	for _, s := range steps {
-		r.Writes += s.LoadReport.Writes.SuccessCount
+		r.AcknowledgedWrites += s.LoadReport.Writes.SuccessCount
 		failed, all = failed+s.LoadReport.Total.Count-s.LoadReport.Total.SuccessCount, all+s.LoadReport.Total.Count
 		share = min(share, (float64(s.LoadReport.Writes.SuccessCount)+float64(s.Playback.Events))/(s.Rate*s.Duration.Seconds()))
 		late, visible = max(late, s.Playback.DelayP99), max(visible, s.Metrics.VisibilityLagP99Seconds)
 	}
-	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
-	r.Claim(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
-	r.ClaimTiming(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
-	r.ClaimTiming(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
+	r.Assert(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
+	r.Assert(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
+	r.AssertTiming(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
+	r.AssertTiming(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
 }
 
 // groupByRateAndRoute groups the steps that have the same rate and the same route (direct or through the router).

@@ -176,7 +176,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Description: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
 			"overwrite profiles and raise counters. It is started under reads of all that, at its own address and by the router near it. "+
 			"Stale: it responds, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victimRegion, rate),
-		Figures: findings,
+		RawData: findings,
 	}
 	back := report.Table{Header: []string{"readiness guard", "lacked entries", "first response after s", "ready after s", "had all after s", "entries/s"}}
 	reads := report.Table{
@@ -200,24 +200,24 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		f.HistoryCheck.AddPropertyRows(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
-		f.addAssertions(r.Group("readiness guard " + guard + ": "))
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		f.addAssertions(r.AssertionGroup("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
 	return r
 }
 
-func (f *FailbackResult) addAssertions(of report.ClaimGroup) {
-	of.Claim(f.EntriesBeforeKill > 0, "it had taken writes of the load when it was killed", "%d entries", f.EntriesBeforeKill)
+func (f *FailbackResult) addAssertions(of report.AssertionGroup) {
+	of.Assert(f.EntriesBeforeKill > 0, "it had taken writes of the load when it was killed", "%d entries", f.EntriesBeforeKill)
 	if f.ReadinessGuardOn {
-		of.Headline().Claim(f.Reads.matchGuardSetting(true), "a recovering region serves no stale read", "%s", f.Reads)
+		of.InSummary().Assert(f.Reads.matchGuardSetting(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.Headline().ClaimTiming(f.Reads.matchGuardSetting(false), "a recovering region serves some stale reads", "%s", f.Reads)
+		of.InSummary().AssertTiming(f.Reads.matchGuardSetting(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.Headline().ClaimTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
-	of.ClaimTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
+	of.InSummary().AssertTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
+	of.AssertTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
 	left := f.HistoryCheck.SumProperties("counters", "tags", "registers")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
-	of.Claim(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
-	of.ClaimConverged(f.HistoryCheck.StateDifference)
+	of.InSummary().Assert(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
+	of.Assert(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
+	of.AssertConverged(f.HistoryCheck.StateDifference)
 }

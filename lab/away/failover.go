@@ -147,7 +147,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		Description: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
 			"Without a response: the longest time of the round in which no client near it had a successful response, whether that was the kill's or the return's. "+
 			"Return: from its start until it serves; it has caught up then.", victimRegion, rate),
-		Figures: findings,
+		RawData: findings,
 	}
 	times := report.Table{Header: []string{"policy", "kills", "without a response: least s", "p50 s", "most s", "return: least s", "p50 s", "most s"}}
 	counts := report.Table{
@@ -166,23 +166,23 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.LongestResponseGap.Seconds()})
 		}
 		chart.Curves = append(chart.Curves, curve)
-		r.Writes += f.Writes
+		r.AcknowledgedWrites += f.Writes
 		f.HistoryCheck.AddPropertyRows(&kept, f.RouterPolicy)
-		f.addAssertions(r.Group(f.RouterPolicy+" routers: "), gaps)
+		f.addAssertions(r.AssertionGroup(f.RouterPolicy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
 	return r
 }
 
-func (f *FailoverResult) addAssertions(of report.ClaimGroup, gaps trend.Summary) {
-	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
-	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
+func (f *FailoverResult) addAssertions(of report.AssertionGroup, gaps trend.Summary) {
+	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
+	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
 	c := f.HistoryCheck.SumProperties("counters")
-	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
+	of.InSummary().ForDataClass(workload.Counter).Assert(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
 	f.HistoryCheck.AssertNoViolations(of)
-	of.Claim(f.HistoryCheck.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "so is a planted write of every class"))
-	of.ClaimConverged(f.HistoryCheck.StateDifference)
+	of.Assert(f.HistoryCheck.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "so is a planted write of every class"))
+	of.AssertConverged(f.HistoryCheck.StateDifference)
 }
 
 // formatSeconds formats times in seconds as table cells.

@@ -123,7 +123,7 @@ func ownershipRecord(f *OwnershipResult) *report.Record {
 		Description: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
 			"while clients of the other regions claim, release and read the handles of which it is the home. Without a response: the longest time in " +
 			"which none of these clients got one. Another region leads meanwhile; the home has its handles back before it is taken away again.",
-		Figures: f, Writes: f.Writes,
+		RawData: f, AcknowledgedWrites: f.Writes,
 	}
 	times := report.Table{Header: []string{"fault", "regions", "without a response: least s", "p50 s", "most s", "longest wait of a client s"}}
 	for _, fault := range faultNames() {
@@ -132,21 +132,21 @@ func ownershipRecord(f *OwnershipResult) *report.Record {
 		}
 	}
 	r.Tables = []report.Table{times}
-	f.addAssertions(r.Group("").Headline().Class(workload.Handle))
+	f.addAssertions(r.AssertionGroup("").InSummary().ForDataClass(workload.Handle))
 	return r
 }
 
-func (f *OwnershipResult) addAssertions(of report.ClaimGroup) {
+func (f *OwnershipResult) addAssertions(of report.AssertionGroup) {
 	all, _ := f.summarise("")
-	of.ClaimTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
-	of.ClaimTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
+	of.AssertTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
+	of.AssertTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
 	if _, waited := f.summarise("stop"); waited.Count > 0 {
-		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
+		of.AssertTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	handles := f.HistoryCheck.SumProperties("handles")
-	of.Claim(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
+	of.Assert(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
 		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.HandleCount, handles.Checked, handles.Unknown)
-	of.ClaimConverged(f.HistoryCheck.StateDifference)
+	of.AssertConverged(f.HistoryCheck.StateDifference)
 }
 
 // summarise summarises LongestResponseGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds

@@ -108,7 +108,7 @@ func lossRecord(findings []*LossResult) *report.Record {
 			"Some seconds later it is started again; when it serves, the load ends, and the digests of all regions are compared. In the end, the client history of all rounds is compared with what the regions hold. " +
 			"Serves and whole: from its start until it serves, and until all regions hold the same. " +
 			"Gone: what it had acknowledged before the loss and no region has; the age is that of the oldest at the loss.",
-		Figures: findings,
+		RawData: findings,
 	}
 	spread := report.Table{Caption: "Medians, and the least and most.", Header: []string{"fault", "rounds", "serves after s", "whole after s", "gone", "age ms"}}
 	classes := report.Table{
@@ -132,8 +132,8 @@ func lossRecord(findings []*LossResult) *report.Record {
 		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
 		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
 		f.HistoryCheck.AddPropertyRows(&properties, f.Fault)
-		r.Writes += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
-		f.addAssertions(r.Group(f.Fault + ": "))
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		f.addAssertions(r.AssertionGroup(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}
 	return r
@@ -152,7 +152,7 @@ func (f *LossResult) curveOverRounds(what string, of func(LossRound) float64) re
 	return c
 }
 
-func (f *LossResult) addAssertions(of report.ClaimGroup) {
+func (f *LossResult) addAssertions(of report.AssertionGroup) {
 	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.StateDifference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.StateDifference); r.StateDifference == "" {
@@ -160,33 +160,33 @@ func (f *LossResult) addAssertions(of report.ClaimGroup) {
 		}
 	}
 	left := f.HistoryCheck.SumProperties("counters", "tags", "registers", "handles")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
+	of.InSummary().Assert(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
 	f.assertEntriesSurvived(of)
-	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
-	of.Claim(f.UncoveredCaseCount == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.UncoveredCaseCount)
-	of.Claim(f.HistoryCheck.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
+	of.Assert(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
+	of.Assert(f.UncoveredCaseCount == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.UncoveredCaseCount)
+	of.Assert(f.HistoryCheck.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
 	if f.Fault == faultDestroyed {
 		var alone AckedWriteStats
 		for _, class := range workload.DefaultClasses() {
 			alone = alone.plus(f.AckedWrites[WriteKind{class, ackLocal}])
 		}
-		of.Headline().ClaimTiming(alone.OldestLostAge < maxRPO && alone.Total > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
+		of.InSummary().AssertTiming(alone.OldestLostAge < maxRPO && alone.Total > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
 	}
 	for _, k := range allWriteKinds() {
-		f.assertRPO(of.Class(k.Class), k)
+		f.assertRPO(of.ForDataClass(k.Class), k)
 	}
 }
 
 // assertEntriesSurvived asserts that all regions end up with the log entries that the surviving regions had stored during each
 // outage. It also asserts that the comparison detects deliberately corrupted entries.
-func (f *LossResult) assertEntriesSurvived(of report.ClaimGroup) {
+func (f *LossResult) assertEntriesSurvived(of report.AssertionGroup) {
 	var found, planted EntryComparison
 	for _, r := range f.Rounds {
 		found, planted = found.plus(r.LogComparison), planted.plus(r.SelfTestComparison)
 	}
 	n := len(f.Rounds)
-	of.Claim(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
-	of.Claim(planted.Missing > 0 && planted.Changed > 0 && planted.Changed == planted.Compared,
+	of.Assert(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
+	of.Assert(planted.Missing > 0 && planted.Changed > 0 && planted.Changed == planted.Compared,
 		"an entry that there is not is missed, and so is another content of one", "%s", planted)
 }
 
@@ -194,12 +194,12 @@ func (f *LossResult) assertEntriesSurvived(of report.ClaimGroup) {
 const maxRPO = time.Second
 
 // assertRPO asserts that writes of kind k meet their recovery point objective (RPO).
-func (f *LossResult) assertRPO(of report.ClaimGroup, k WriteKind) {
+func (f *LossResult) assertRPO(of report.AssertionGroup, k WriteKind) {
 	a, text := f.AckedWrites[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == faultDestroyed && k.Ack == ackLocal {
-		of.ClaimTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
+		of.AssertTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
 	wrong := f.HistoryCheck.SumProperties(audit.PropertyOf(k.Class)).Violated
-	of.Claim(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
+	of.Assert(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }

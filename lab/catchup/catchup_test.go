@@ -126,7 +126,7 @@ func TestClaims_OfALittleSayNothingOfSpeed(t *testing.T) {
 	for duration, want := range map[time.Duration]int{100 * time.Second: 4, 99 * time.Second: 3} {
 		f := flawless()
 		f.Load.Duration = duration
-		if got := len(f.buildRecord().Claims); got != want {
+		if got := len(f.buildRecord().Assertions); got != want {
 			t.Errorf("%v: %d claims, want %d", duration, got, want)
 		}
 	}

@@ -20,11 +20,11 @@ const (
 func (f *catchUpResults) buildRecord() *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.FromRegion, f.ToRegion), Description: f.description(),
-		Tables: []report.Table{roundsTable(f.Rounds)}, Charts: []report.Chart{f.backlogChart()}, Figures: f,
+		Tables: []report.Table{roundsTable(f.Rounds)}, Charts: []report.Chart{f.backlogChart()}, RawData: f,
 	}
 	failed, slowest := uint64(0), math.Inf(1)
 	for _, one := range f.Rounds {
-		r.Writes += one.LoadStats.Writes
+		r.AcknowledgedWrites += one.LoadStats.Writes
 		failed += one.LoadStats.Failed()
 		slowest = min(slowest, one.LoadStats.Rate())
 	}
@@ -32,9 +32,9 @@ func (f *catchUpResults) buildRecord() *report.Record {
 	load.AssertRateAchieved(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklogForRateCheck {
 		speed := trend.SummariseBy(f.Rounds, (*roundResult).overallRate)
-		r.ClaimTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
+		r.AssertTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
 	}
-	r.Group("").ClaimConverged(f.StateDifference)
+	r.AssertionGroup("").AssertConverged(f.StateDifference)
 	return r
 }
 

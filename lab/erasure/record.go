@@ -18,30 +18,30 @@ func (t *experimentRun) buildRecord() *report.Record {
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
 			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.withoutFaults.persons), len(t.withFaults.persons), partitionedRegion, killedRegion, restoredRegion),
-		Tables: []report.Table{t.markerLocationsTable(), t.erasureTimesTable()}, Figures: t.erasureResults, Writes: t.people.AcknowledgedWrites(),
+		Tables: []report.Table{t.markerLocationsTable(), t.erasureTimesTable()}, RawData: t.erasureResults, AcknowledgedWrites: t.people.AcknowledgedWrites(),
 	}
 	for _, round := range t.Rounds {
-		round.addAssertions(r.Group(round.Name + ": "))
+		round.addAssertions(r.AssertionGroup(round.Name + ": "))
 	}
 	f := t.withFaults
-	r.Claim(f.ErasuresBlockedByPartition == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.ErasuresBlockedByPartition, len(f.persons))
-	r.Claim(f.WritesAfterErasure > 0 && audit.Erasure{Traces: f.ErasedDataFound}.Check() == nil, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.WritesAfterErasure)
-	r.Group("").Headline().Claim(audit.Erasure{Traces: t.ErasedDataFound}.Check() == nil, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.ErasedDataFound))
-	r.Claim(t.ExpectedRecordCount > 0 && audit.Erasure{Missing: t.MissingRecords}.Check() == nil, "the tables and the snapshot of every region have all records and names of the others",
+	r.Assert(f.ErasuresBlockedByPartition == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.ErasuresBlockedByPartition, len(f.persons))
+	r.Assert(f.WritesAfterErasure > 0 && audit.Erasure{Traces: f.ErasedDataFound}.Check() == nil, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.WritesAfterErasure)
+	r.AssertionGroup("").InSummary().Assert(audit.Erasure{Traces: t.ErasedDataFound}.Check() == nil, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.ErasedDataFound))
+	r.Assert(t.ExpectedRecordCount > 0 && audit.Erasure{Missing: t.MissingRecords}.Check() == nil, "the tables and the snapshot of every region have all records and names of the others",
 		"%d sought; missing: %s", t.ExpectedRecordCount, people.Summarize(t.MissingRecords))
-	r.Claim(t.ConflictsBeforeAndAfter[0] > 0 && t.ConflictsBeforeAndAfter[1] == t.ConflictsBeforeAndAfter[0], "the regions that were not restored have all conflicts of the others",
+	r.Assert(t.ConflictsBeforeAndAfter[0] > 0 && t.ConflictsBeforeAndAfter[1] == t.ConflictsBeforeAndAfter[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.ConflictsBeforeAndAfter[0], t.ConflictsBeforeAndAfter[1])
-	t.HistoryCheck.AssertNoViolations(r.Group(""))
-	r.Group("").ClaimConverged(t.HistoryCheck.StateDifference)
+	t.HistoryCheck.AssertNoViolations(r.AssertionGroup(""))
+	r.AssertionGroup("").AssertConverged(t.HistoryCheck.StateDifference)
 	return r
 }
 
-func (r *erasureRound) addAssertions(of report.ClaimGroup) {
+func (r *erasureRound) addAssertions(of report.AssertionGroup) {
 	places := slices.DeleteFunc(people.SearchLocations(), func(place string) bool { return place == people.InProcessLogs })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.MarkerCountsBefore[place] > 0 })
-	of.Claim(r.ExpectedRecordCount > 0 && len(r.MissingRecords) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.ExpectedRecordCount, people.Summarize(r.MissingRecords))
-	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
-	of.Claim(audit.Erasure{Traces: r.ErasedDataFound}.Check() == nil, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.ErasedDataFound))
+	of.Assert(r.ExpectedRecordCount > 0 && len(r.MissingRecords) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.ExpectedRecordCount, people.Summarize(r.MissingRecords))
+	of.AssertTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
+	of.Assert(audit.Erasure{Traces: r.ErasedDataFound}.Check() == nil, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.ErasedDataFound))
 }
 
 func (t *experimentRun) markerLocationsTable() report.Table {

@@ -15,21 +15,21 @@ func addLogSizeResults(r *report.Record, steady load.Load, long, short *logUsage
 		steady.DescribeRate(), steady.Duration, long.MaxLogAge, short.MaxLogAge)
 	r.Tables = append(r.Tables, sizesTable(long, short), extrapolatedSizesTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
-	r.Writes += long.Responses.Writes + short.Responses.Writes + short.AfterIdle.Writes
-	short.AfterIdle.addAssertions(r.Group(""))
+	r.AcknowledgedWrites += long.Responses.Writes + short.Responses.Writes + short.AfterIdle.Writes
+	short.AfterIdle.addAssertions(r.AssertionGroup(""))
 	oldest := short.peak().OldestEntrySeconds
-	r.ClaimTiming(oldest > 0 && oldest <= short.MaxLogAge.Seconds(), "no entry gets older than log_age, under load or after it",
+	r.AssertTiming(oldest > 0 && oldest <= short.MaxLogAge.Seconds(), "no entry gets older than log_age, under load or after it",
 		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().OldestEntrySeconds, long.MaxLogAge)
 }
 
-func (q *idleRetentionResult) addAssertions(of report.ClaimGroup) {
+func (q *idleRetentionResult) addAssertions(of report.AssertionGroup) {
 	places, before, after := 0, 0, 0
 	logs := []string{people.InLogTables, people.InServedLog, people.InStreamFiles}
 	for _, place := range logs {
 		places, before, after = places+min(q.MarkerCountsBefore[place], 1), before+q.MarkerCountsBefore[place], after+q.MarkerCountsAfter[place]
 	}
-	of.ClaimTiming(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
-	of.Headline().ClaimTiming(after == 0 && q.FinalLogSize.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.FinalLogSize.Entries, after)
+	of.AssertTiming(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
+	of.InSummary().AssertTiming(after == 0 && q.FinalLogSize.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.FinalLogSize.Entries, after)
 }
 
 // peak returns the maximum of each value over all samples.

@@ -137,7 +137,7 @@ func (t Suite) writeLedgerPage(records string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	text, err := report.Ledger(records, wanted.names())
+	text, err := report.RenderLedgerPage(records, wanted.names())
 	if err != nil {
 		return err
 	}

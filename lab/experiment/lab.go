@@ -96,7 +96,7 @@ func (l *Lab) Logf(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n
 // SaveRecord adds the run's metadata to the result record r, saves and prints it, and returns an error if an assertion
 // failed. With the flag -running it ignores timing-dependent assertions, because they assume an otherwise idle machine.
 func (l *Lab) SaveRecord(r *report.Record) error {
-	if len(r.Claims) == 0 {
+	if len(r.Assertions) == 0 {
 		return errors.New("nothing was measured: every part of this experiment needs another topology.yaml; leave out -running")
 	}
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
@@ -117,7 +117,7 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 	}
 	l.Logf("recorded in %s", filepath.Join(outputDir(l.Command), r.Name+".md"))
 	if l.Bool("running") && r.CorrectnessHeld() && r.Err() != nil {
-		l.Logf("%d claims of speed do not hold: with -running they do not count", len(r.FailedClaims()))
+		l.Logf("%d claims of speed do not hold: with -running they do not count", len(r.FailedAssertions()))
 		return nil
 	}
 	return r.Err()

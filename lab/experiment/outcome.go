@@ -45,15 +45,15 @@ func (o experimentOutcome) tableRow() []string {
 	if o.record == nil {
 		return []string{o.name, "–", took, "none", o.err.Error()}
 	}
-	all, broken := len(o.record.Claims), len(o.record.FailedClaims())
+	all, broken := len(o.record.Assertions), len(o.record.FailedAssertions())
 	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.failures(), "\n")}
 }
 
 // failures describes the failed assertions. If there are none, it describes any error that occurred after the results
 // were saved.
 func (o experimentOutcome) failures() (all []string) {
-	for _, c := range o.record.FailedClaims() {
-		text := fmt.Sprintf("%s: %s", c.Text, c.Found)
+	for _, c := range o.record.FailedAssertions() {
+		text := fmt.Sprintf("%s: %s", c.Text, c.Observed)
 		if c.TimingDependent {
 			text += " (a busy machine may break it)"
 		}

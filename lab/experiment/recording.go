@@ -153,7 +153,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 }
 
 // AssertNoViolations asserts that every consistency property was checked conclusively and none was violated.
-func (j *CheckResult) AssertNoViolations(of report.ClaimGroup) {
+func (j *CheckResult) AssertNoViolations(of report.AssertionGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.Checked == 0 || len(p.Inconclusive) > 0 {
@@ -167,7 +167,7 @@ func (j *CheckResult) AssertNoViolations(of report.ClaimGroup) {
 	if len(open) > 0 {
 		found += ", inconclusive: " + strings.Join(open, ", ")
 	}
-	of.Claim(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
+	of.Assert(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
 }
 
 // PropertiesTable returns an empty table for CheckResult.AddPropertyRows. column is the heading of its first column.

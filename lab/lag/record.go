@@ -22,7 +22,7 @@ func buildRecord(rounds []rampTrials, difference string) *report.Record {
 			rounds[0][0].Load.Duration, len(rounds)),
 		Tables:  []report.Table{kneeRatesTable(rounds, links), stepsTable(levels, links)},
 		Charts:  charts(levels, links),
-		Figures: rounds,
+		RawData: rounds,
 	}
 	grewAtOnce, stuck := map[string]bool{}, 0
 	for _, climbed := range rounds {
@@ -40,10 +40,10 @@ func buildRecord(rounds []rampTrials, difference string) *report.Record {
 	if !grew {
 		found += ", which is all that regions take"
 	}
-	r.Group("").Headline().ClaimTiming(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
-	r.ClaimTiming(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
+	r.AssertionGroup("").InSummary().AssertTiming(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
+	r.AssertTiming(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
 	load.AssertAllAcknowledged(r, slices.Concat(rounds...)...)
-	r.Group("").ClaimConverged(difference)
+	r.AssertionGroup("").AssertConverged(difference)
 	return r
 }
 
@@ -135,7 +135,7 @@ func linkMetricGetter(link string, figure func(load.LinkStats) float64) func(*lo
 // charts plots the median results at each offered rate against the achieved rate.
 func charts(levels [][]*load.Trial, links []load.LinkStats) []report.Chart {
 	chart := func(title, unit string, log bool) report.Chart {
-		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, Log: log}}
+		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, LogScale: log}}
 	}
 	add := func(c *report.Chart, name string, figure func(*load.Trial) float64) {
 		curve := report.Curve{Name: name, ShowPoints: true}

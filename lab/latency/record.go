@@ -20,18 +20,18 @@ func (f *Results) buildRecord() *report.Record {
 		Description: "Writes from clients of each region, one after the other, on a stack without other load. A profile is committed where it is sent. " +
 			"A claim of a handle is committed by its owner, acknowledged when a peer of the owner stores it, and, if it was forwarded, when the client's own region shows it. " +
 			"Tax: its p50 less that of a profile from the same place.",
-		Figures: f,
+		RawData: f,
 		Tables:  []report.Table{f.table()},
 		Charts:  []report.Chart{f.chart()},
 	}
 	for _, c := range f.Stats {
-		r.Writes += uint64(c.Count)
-		of := r.Group(fmt.Sprintf("from %s: ", c.ClientRegion))
+		r.AcknowledgedWrites += uint64(c.Count)
+		of := r.AssertionGroup(fmt.Sprintf("from %s: ", c.ClientRegion))
 		switch {
 		case c.OwnerRegion == "":
-			of.Class(workload.Profile).ClaimTiming(c.Failed == 0 && c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
+			of.ForDataClass(workload.Profile).AssertTiming(c.Failed == 0 && c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
 		case c.OwnerRegion != c.ClientRegion:
-			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.OwnerRegion, c.RTT),
+			of.ForDataClass(workload.Handle).Assert(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.OwnerRegion, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
 		}
 	}
@@ -45,8 +45,8 @@ func (f *Results) assertSlowLinkEffect(r *report.Record) {
 	s := f.SlowLink
 	before, there := f.statsOf(s.RemoteHandleWrite.WriteKind)
 	grown := s.RemoteHandleWrite.P50 - before.P50
-	r.ClaimTiming(there && s.RemoteHandleWrite.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
-	r.ClaimTiming(s.LocalProfileWrite.Count > 0 && s.LocalProfileWrite.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalProfileWrite.P50))
+	r.AssertTiming(there && s.RemoteHandleWrite.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
+	r.AssertTiming(s.LocalProfileWrite.Count > 0 && s.LocalProfileWrite.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalProfileWrite.P50))
 }
 
 func (f *Results) statsOf(k WriteKind) (Stats, bool) {

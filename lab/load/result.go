@@ -122,7 +122,7 @@ func ms(d time.Duration) float64 { return 1000 * d.Seconds() }
 func AssertAllAcknowledged(r *report.Record, trials ...*Trial) {
 	failed := uint64(0)
 	for _, t := range trials {
-		r.Writes += t.Writes
+		r.AcknowledgedWrites += t.Writes
 		failed += t.Failed
 	}
 	AssertNoFailures(r, failed)
@@ -131,7 +131,7 @@ func AssertAllAcknowledged(r *report.Record, trials ...*Trial) {
 // AssertNoFailures asserts in the result record r that every write was acknowledged. The caller must set
 // r.AcknowledgedWrites first.
 func AssertNoFailures(r *report.Record, failed uint64) {
-	r.Claim(failed == 0 && r.Writes > 0, "every write is acknowledged", "%d of %d were not", failed, r.Writes+failed)
+	r.Assert(failed == 0 && r.AcknowledgedWrites > 0, "every write is acknowledged", "%d of %d were not", failed, r.AcknowledgedWrites+failed)
 }
 
 // minAchievedFraction is the fraction of the offered rate that must be acknowledged.
@@ -140,5 +140,5 @@ const minAchievedFraction = 0.98
 // AssertRateAchieved asserts in the result record r that the offered write rate was achieved. The argument when is appended to
 // the assertion's text. The argument found is the printf format for the achieved rate.
 func AssertRateAchieved(r *report.Record, offered, achieved float64, when, found string) {
-	r.ClaimTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
+	r.AssertTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
 }

@@ -25,7 +25,7 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 			"Clients near the first two send %.0f operations/s of all classes by their routers. Those of each new region send it %d more. "+
 			"Then all five stay as they are, with the clients of all, for as long: processors were %.0f %% busy with that and all else on the machine. "+
 			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*ratePerAckMode, baselineCPU(rounds)),
-		Network: network, Figures: rounds,
+		Network: network, RawData: rounds,
 	}
 	properties := experiment.PropertiesTable("round")
 	for i, one := range rounds {
@@ -35,41 +35,41 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 		}
 		one.HistoryCheck.AddPropertyRows(&properties, name)
 		writes := one.HistoryCheck.SumProperties("counters", "tags", "registers")
-		r.Writes += uint64(writes.Checked - writes.Unknown)
-		one.addAssertions(r.Group("round " + name + ": "))
+		r.AcknowledgedWrites += uint64(writes.Checked - writes.Unknown)
+		one.addAssertions(r.AssertionGroup("round " + name + ": "))
 	}
-	assertLatency(r.Group(""), rounds)
+	assertLatency(r.AssertionGroup(""), rounds)
 	r.Tables, r.Charts = []report.Table{stagesTable(rounds), lostWritesTable(rounds), properties}, charts(rounds)
 	return r
 }
 
-func (r *Round) addAssertions(of report.ClaimGroup) {
-	r.HistoryCheck.AssertNoViolations(of.Headline())
+func (r *Round) addAssertions(of report.AssertionGroup) {
+	r.HistoryCheck.AssertNoViolations(of.InSummary())
 	if !r.ChangesMembership {
 		return
 	}
-	of.Claim(r.HistoryCheck.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.HistoryCheck.SelfTestFailure, "true"))
-	of.Claim(r.WritesAckedByLostRegion > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.WritesAckedByLostRegion, len(r.HistoryCheck.LostWrites))
-	of.Headline().ClaimConverged(r.HistoryCheck.StateDifference)
+	of.Assert(r.HistoryCheck.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.HistoryCheck.SelfTestFailure, "true"))
+	of.Assert(r.WritesAckedByLostRegion > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.WritesAckedByLostRegion, len(r.HistoryCheck.LostWrites))
+	of.InSummary().AssertConverged(r.HistoryCheck.StateDifference)
 	served, all := []string{}, len(r.FinalStageWrites) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.FinalStageWrites)) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0
 	}
-	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
+	of.InSummary().Assert(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
 	handles := r.HistoryCheck.SumProperties("handles")
-	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
+	of.InSummary().ForDataClass(workload.Handle).Assert(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }
 
 // assertLatency asserts that membership changes neither slow down nor fail local writes, and interrupt writes to handles
 // (unique names) only briefly.
-func assertLatency(of report.ClaimGroup, rounds []*Round) {
-	of = of.Headline()
+func assertLatency(of report.AssertionGroup, rounds []*Round) {
+	of = of.InSummary()
 	everything := func(int, *Stage) bool { return true }
 	changing, still := writeLatency(rounds, true, everything), writeLatency(rounds, false, everything)
 	times := changing.P99 / max(still.P99, 1e-9)
 	meanwhile := writeLatency(rounds, true, func(_ int, s *Stage) bool { return s.ChangesMembership })
-	of.ClaimTiming(still.Count > 0 && changing.Count > 0 && times <= maxSlowdown, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
+	of.AssertTiming(still.Count > 0 && changing.Count > 0 && times <= maxSlowdown, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
 		"%.2f times: %.1f ms and %.1f ms; %.1f ms during the changes themselves", times, changing.P99, still.P99, meanwhile.P99)
 	failed, silent := 0, time.Duration(0)
 	for _, r := range rounds {
@@ -79,8 +79,8 @@ func assertLatency(of report.ClaimGroup, rounds []*Round) {
 			}
 		}
 	}
-	of.ClaimTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
-	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= maxHandleOutage, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
+	of.AssertTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
+	of.ForDataClass(workload.Handle).AssertTiming(silent > 0 && silent <= maxHandleOutage, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.

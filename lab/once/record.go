@@ -21,18 +21,18 @@ func (f *experimentResults) buildRecord(jitter time.Duration) *report.Record {
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
 			"One visitor in %d leaves within %v, and repeats nothing from then on.", attemptTimeout, abandonOneIn, maxAbandonDelay),
-		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.WithAtomicBatches.Confirmed + f.WithPlainBatches.Confirmed)),
+		Tables: f.orderTables(), RawData: f, AcknowledgedWrites: uint64(6 * (f.WithAtomicBatches.Confirmed + f.WithPlainBatches.Confirmed)),
 	}
 	a, wrong := f.WithAtomicBatches, func(t orderCounts) bool {
 		return t.Duplicated+t.PartiallyApplied+t.Lost > 0 || t.UnitsSold != int64(t.ExactlyOnce)
 	}
-	r.Group("").Headline().Claim(a.worstRegion().ExactlyOnce > 0 && !slices.ContainsFunc(a.CountsByRegion, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
-	r.Group("").Headline().ClaimTiming(f.WithPlainBatches.worstRegion().Duplicated+f.WithPlainBatches.worstRegion().PartiallyApplied > 0, "without atomic batches some are doubled or torn", "%s", f.WithPlainBatches)
-	r.Claim(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
+	r.AssertionGroup("").InSummary().Assert(a.worstRegion().ExactlyOnce > 0 && !slices.ContainsFunc(a.CountsByRegion, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
+	r.AssertionGroup("").InSummary().AssertTiming(f.WithPlainBatches.worstRegion().Duplicated+f.WithPlainBatches.worstRegion().PartiallyApplied > 0, "without atomic batches some are doubled or torn", "%s", f.WithPlainBatches)
+	r.Assert(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
 		cmp.Or(a.ExampleFailure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.LatencyIfNameReserved.Count, a.LatencyIfNameReserved.Max)))
 	f.addBatchSizeResults(r)
 	f.addNameClaimResults(r, jitter)
-	r.Group("").ClaimConverged(f.StateDifference)
+	r.AssertionGroup("").AssertConverged(f.StateDifference)
 	return r
 }
 
@@ -92,9 +92,9 @@ func (f *experimentResults) addBatchSizeResults(r *report.Record) {
 		n, plain, atomic := len(c.Elapsed[0]), c.Elapsed[0].median(), c.Elapsed[1].median()
 		t.Add(c.WritesPerBatch, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
 		took, cpu := atomic/plain, c.CPU[1].Seconds()/c.CPU[0].Seconds()
-		r.Group(fmt.Sprintf("%d lines: ", c.WritesPerBatch)).Headline().ClaimTiming(took <= maxAtomicCostRatio && cpu <= maxAtomicCostRatio,
+		r.AssertionGroup(fmt.Sprintf("%d lines: ", c.WritesPerBatch)).InSummary().AssertTiming(took <= maxAtomicCostRatio && cpu <= maxAtomicCostRatio,
 			"an atomic batch without names costs what a plain one does", "%.2f times the time, %.2f times the processor time", took, cpu)
-		r.Writes += uint64(2 * n * c.WritesPerBatch)
+		r.AcknowledgedWrites += uint64(2 * n * c.WritesPerBatch)
 	}
 	r.Tables = append(r.Tables, t)
 }
@@ -112,7 +112,7 @@ func (f *experimentResults) addNameClaimResults(r *report.Record, jitter time.Du
 		}
 	}
 	times := trend.SummariseBy(f.NameClaimLatencies, func(c *nameClaimLatency) float64 { return c.BatchMillis / c.SingleClaimMillis })
-	r.Group("").Headline().ClaimTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
+	r.AssertionGroup("").InSummary().AssertTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
 		"%.2f to %.2f times; longer in %d of %d cases", times.Min, times.Max, over, times.Count)
 	r.Tables = append(r.Tables, t)
 }

@@ -58,17 +58,17 @@ func crdtRecord(f *ConflictResults) *report.Record {
 		Description: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
 			"two values of a profile, two steps of a counter, two tags, two fields of prefs, two insertions at one place of a text. " +
 			"Lost: pairs of which an acknowledged write is gone when all regions agree.",
-		Figures: f,
+		RawData: f,
 		Charts:  []report.Chart{f.chart()},
 	}
 	classes := outcomeTable("", "class")
 	for _, o := range f.ByClass {
-		r.Writes += o.writeCount()
+		r.AcknowledgedWrites += o.writeCount()
 		classes.Add(o.Config.Class, o.tableCells())
-		o.addAssertions(r.Group(o.Config.Class.String() + ": ").Class(o.Config.Class))
+		o.addAssertions(r.AssertionGroup(o.Config.Class.String() + ": ").ForDataClass(o.Config.Class))
 	}
 	r.Tables = []report.Table{classes, f.sampleTable()}
-	f.addAssertions(r.Group(""))
+	f.addAssertions(r.AssertionGroup(""))
 	return r
 }
 

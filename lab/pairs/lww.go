@@ -130,18 +130,18 @@ func lwwRecord(scenes []Scenario) *report.Record {
 			"At once: both are sent together. One after the other: the second 25 ms after the first, which was acknowledged before, so that everyone knows which is newer; " +
 			"neither region has received the other's write. After reading the first: the second is made by a client whose region shows the first one. " +
 			"Lost by the ledgers: writes that are gone without having been overwritten by a client that had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
-		Figures: scenes,
+		RawData: scenes,
 	}
 	t := outcomeTable("", "scene")
 	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
 	for i, s := range scenes {
 		o := s.ByClass[0]
-		r.Writes += o.writeCount()
+		r.AcknowledgedWrites += o.writeCount()
 		t.Add(s.Name, o.tableCells())
-		of := r.Group(s.Name + ": ")
+		of := r.AssertionGroup(s.Name + ": ")
 		o.addAssertions(of)
 		s.addAssertions(of)
-		s.assertWinningWrite(of.Headline())
+		s.assertWinningWrite(of.InSummary())
 		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.LostWrites())})
 		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWriteWins)})
 	}
@@ -151,13 +151,13 @@ func lwwRecord(scenes []Scenario) *report.Record {
 }
 
 // assertWinningWrite asserts which of two conflicting writes, the older or the newer, wins with the scenario's clocks.
-func (s Scenario) assertWinningWrite(of report.ClaimGroup) {
+func (s Scenario) assertWinningWrite(of report.AssertionGroup) {
 	switch o := s.ByClass[0]; {
 	case s.CausallyOrdered && s.ClockMode == "hlc":
-		of.Claim(o.OlderWriteWins == 0 && o.Ledger.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
+		of.Assert(o.OlderWriteWins == 0 && o.Ledger.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
 	case s.ClockSkew != 0:
-		of.ClaimTiming(o.OlderWriteWins > 0, "some older writes beat newer ones", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
+		of.AssertTiming(o.OlderWriteWins > 0, "some older writes beat newer ones", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	case s.GapBetweenWrites > 0:
-		of.Claim(o.OlderWriteWins == 0 && o.SequentialPairs > 0, "no older write beats a newer one", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
+		of.Assert(o.OlderWriteWins == 0 && o.SequentialPairs > 0, "no older write beats a newer one", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	}
 }

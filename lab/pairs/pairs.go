@@ -104,34 +104,34 @@ func (o ClassOutcome) tableCells() []any {
 }
 
 // addAssertions asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
-func (o ClassOutcome) addAssertions(of report.ClaimGroup) {
+func (o ClassOutcome) addAssertions(of report.AssertionGroup) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
 	}
-	of.Claim(len(o.FailedVerdicts) == 0 && o.EnoughPairsAcknowledged(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.FailedVerdicts), o.PairCount, o.AcknowledgedPairs)
+	of.Assert(len(o.FailedVerdicts) == 0 && o.EnoughPairsAcknowledged(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.FailedVerdicts), o.PairCount, o.AcknowledgedPairs)
 	if o.Config.Class != workload.Profile {
-		of.Claim(o.PairsWithLostWrite == 0 && o.AcknowledgedPairs > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.PairsWithLostWrite, o.PairCount, o.UnknownOutcomeWrites)
+		of.Assert(o.PairsWithLostWrite == 0 && o.AcknowledgedPairs > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.PairsWithLostWrite, o.PairCount, o.UnknownOutcomeWrites)
 		return
 	}
 	lost, gone := o.Ledger.LostWrites(), int64(o.PairsWithLostWrite)
 	recorded := lost + o.Ledger.CausallySuperseded
-	of.Claim(o.PairCount > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcomeWrites), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
+	of.Assert(o.PairCount > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcomeWrites), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
 	if !o.Config.CausallyOrdered {
-		of.ClaimTiming(o.AcknowledgedPairs > 0 && lost*100 >= int64(o.AcknowledgedPairs)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.AcknowledgedPairs)
+		of.AssertTiming(o.AcknowledgedPairs > 0 && lost*100 >= int64(o.AcknowledgedPairs)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.AcknowledgedPairs)
 	}
 }
 
 // addAssertions asserts that the checker passed its self-test for every data class, and that the regions converged.
-func (f *ConflictResults) addAssertions(of report.ClaimGroup) {
+func (f *ConflictResults) addAssertions(of report.AssertionGroup) {
 	var missed []string
 	for _, o := range f.ByClass {
 		if !o.SelfTestPassed {
 			missed = append(missed, o.Config.Class.String())
 		}
 	}
-	of.Claim(len(missed) == 0 && len(f.ByClass) > 0, "a loss that was planted in each class is found", "%s", cmp.Or(strings.Join(missed, ", "), "none")+" was missed")
-	of.Headline().ClaimConverged(f.StateDifference)
+	of.Assert(len(missed) == 0 && len(f.ByClass) > 0, "a loss that was planted in each class is found", "%s", cmp.Or(strings.Join(missed, ", "), "none")+" was missed")
+	of.InSummary().AssertConverged(f.StateDifference)
 }
 
 // keyPrefix returns the key prefix for the given name and the run's seed.

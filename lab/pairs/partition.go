@@ -147,7 +147,7 @@ func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.
 		Description: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
 			"Without the relay neither receives the other's writes before the heal; with it, ap passes their logs on. " +
 			"Behind: what each lacked of the other's log at the heal. Converged: from the heal until every region had all that any had.",
-		Figures: cuts,
+		RawData: cuts,
 	}
 	times := report.Table{Header: []string{"relay", "cut", "us lacks of eu", "eu lacks of us", "which is about", "converged after s"}}
 	classes := outcomeTable("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
@@ -155,12 +155,12 @@ func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.
 		relay := report.OnOff(f.RelayEnabled)
 		times.Add(relay, f.Duration, f.Backlog[0], f.Backlog[1], f.formatBacklogAge(), report.Seconds(f.ConvergenceTime))
 		for _, o := range f.ByClass {
-			r.Writes += o.writeCount()
+			r.AcknowledgedWrites += o.writeCount()
 			classes.Add(relay, o.Config.Class, o.tableCells())
-			o.addAssertions(r.Group(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
+			o.addAssertions(r.AssertionGroup(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).ForDataClass(o.Config.Class))
 		}
 		r.Charts = append(r.Charts, f.chart())
-		f.addPartitionAssertions(r.Group("relay "+relay+": "), relayAfter)
+		f.addPartitionAssertions(r.AssertionGroup("relay "+relay+": "), relayAfter)
 	}
 	r.Tables = []report.Table{times, classes}
 	return r
@@ -170,18 +170,18 @@ func (f *PartitionResult) formatBacklogAge() string {
 	return fmt.Sprintf("%.1f and %.1f s", f.BacklogAge[0].Seconds(), f.BacklogAge[1].Seconds())
 }
 
-func (f *PartitionResult) addPartitionAssertions(of report.ClaimGroup, relayAfter time.Duration) {
+func (f *PartitionResult) addPartitionAssertions(of report.AssertionGroup, relayAfter time.Duration) {
 	fired, acknowledged := 0, 0
 	for _, o := range f.ByClass {
 		fired, acknowledged = fired+o.PairCount, acknowledged+o.AcknowledgedPairs
 	}
-	of.Headline().Claim(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
+	of.InSummary().Assert(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
 	if f.RelayEnabled {
-		of.ClaimTiming(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
+		of.AssertTiming(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
 	} else {
-		of.ClaimTiming(f.Duration > 0 && min(f.BacklogAge[0], f.BacklogAge[1]) >= f.Duration*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.formatBacklogAge(), f.Duration)
+		of.AssertTiming(f.Duration > 0 && min(f.BacklogAge[0], f.BacklogAge[1]) >= f.Duration*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.formatBacklogAge(), f.Duration)
 	}
-	of.Headline().ClaimTiming(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
+	of.InSummary().AssertTiming(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
 	f.addAssertions(of)
 }
 

@@ -125,18 +125,18 @@ func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 		theirs, slow := c.addRateRow(&t, baselineName, rate)
 		cpu, p99 = cpu/theirs, p99/slow
 		t.Add("", "ratio", fmt.Sprintf("%.2f", cpu), "", fmt.Sprintf("%.2f", p99))
-		of, failed := r.Group(fmt.Sprintf("%.0f writes/s: ", rate)), 0
+		of, failed := r.AssertionGroup(fmt.Sprintf("%.0f writes/s: ", rate)), 0
 		for _, d := range c.TypicalRateResults {
 			if d.System == pangeaName && d.Rate == rate {
 				failed += d.Failed
 			}
 		}
-		of.ClaimTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
+		of.AssertTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
 		if most := maxRatiosToBaseline[rate].cpu; most > 0 {
-			of.ClaimTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
+			of.AssertTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
 		}
 		if most := maxRatiosToBaseline[rate].p99; most > 0 {
-			of.ClaimTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
+			of.AssertTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
 		}
 	}
 	return t

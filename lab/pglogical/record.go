@@ -46,19 +46,19 @@ func (c *comparison) buildRecord() *report.Record {
 	r := &report.Record{
 		Title:       "Pangea against " + baselineName,
 		Description: fmt.Sprintf(methodDescription, load.ZipfExponent, load.DefaultKeyCount, maxAttempts, c.Duration, load.MaxDrainTime),
-		Figures:     c,
+		RawData:     c,
 	}
 	if len(c.Rounds) == 0 {
 		r.Description = fmt.Sprintf(typicalRatesDescription, load.ZipfExponent, load.DefaultKeyCount, c.Duration/3)
 	}
 	for _, m := range slices.Concat(c.TuningRuns, c.Rounds) {
 		if m.System == pangeaName {
-			r.Writes += m.Writes
+			r.AcknowledgedWrites += m.Writes
 		}
 	}
 	for _, d := range c.TypicalRateResults {
 		if d.System == pangeaName {
-			r.Writes += uint64(d.Writes) //nolint:gosec // a count
+			r.AcknowledgedWrites += uint64(d.Writes) //nolint:gosec // a count
 		}
 	}
 	if len(c.TypicalRateResults) > 0 {
@@ -150,12 +150,12 @@ func (c *comparison) formatThroughputRatio(rows int) string {
 
 // addAssertions adds assertions about throughput and convergence at the given batch size to the result record r.
 func (c *comparison) addAssertions(r *report.Record, rows int) {
-	r.ClaimTiming(c.throughputRatio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", batchSizeCaption(rows), minSpeedup, baselineName), "ratio %s", c.formatThroughputRatio(rows))
+	r.AssertTiming(c.throughputRatio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", batchSizeCaption(rows), minSpeedup, baselineName), "ratio %s", c.formatThroughputRatio(rows))
 	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)
 	for _, m := range c.measurementsOf(pangeaName, rows) {
 		differing += m.DifferingKeys
 		drain = max(drain, m.DrainTime)
 	}
-	r.ClaimTiming(flat == c.RoundCount, batchSizeCaption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
-	r.Claim(differing == 0, batchSizeCaption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
+	r.AssertTiming(flat == c.RoundCount, batchSizeCaption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
+	r.Assert(differing == 0, batchSizeCaption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
 }

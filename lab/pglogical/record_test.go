@@ -59,8 +59,8 @@ func TestComparison_FavoursThePeer(t *testing.T) {
 	if got := c.throughputRatio(100); got != 0 {
 		t.Errorf("got a ratio of %v of nothing", got)
 	}
-	claims := c.buildRecord().Claims
-	if !claims[0].Held || !strings.Contains(claims[0].Found, "2.00") || claims[1].Held {
+	claims := c.buildRecord().Assertions
+	if !claims[0].Passed || !strings.Contains(claims[0].Observed, "2.00") || claims[1].Passed {
 		t.Errorf("got %+v, want 2.00, and the second broken by the round in which nothing is flat", claims[:2])
 	}
 }
@@ -76,9 +76,9 @@ func TestComparison_EverydayRates(t *testing.T) {
 		}
 	}
 	var held []string
-	for _, claim := range c.buildRecord().Claims {
-		if claim.Held {
-			held = append(held, claim.Found)
+	for _, claim := range c.buildRecord().Assertions {
+		if claim.Passed {
+			held = append(held, claim.Observed)
 		}
 	}
 	if want := []string{"0 are not", "0 are not", "0.33 times", "1.00 times", "0 are not", "1.00 times", "0 are not", "1.00 times"}; !slices.Equal(held, want) {

@@ -15,25 +15,25 @@ func (t *experimentRun) buildRecord() *report.Record {
 		Title: "Records are listed, deleted, and expire",
 		Description: fmt.Sprintf("One client lists, deletes and writes sessions in %s, one request after the other. Beside it %.0f writes/s go straight to all regions, "+
 			"in an open loop.", t.Topology.RegionNames()[0], t.Float("rate")),
-		Tables: []report.Table{t.phasesTable(), t.removalsTable()}, Figures: t.experimentResults, Writes: t.BatchedWriteCount,
+		Tables: []report.Table{t.phasesTable(), t.removalsTable()}, RawData: t.experimentResults, AcknowledgedWrites: t.BatchedWriteCount,
 	}
 	l := t.Listing
-	r.Claim(l.ListedInOrder == l.KeysWritten && l.OutOfOrder == 0, "each record is listed once, in order", "%d of %d, and %d others", l.ListedInOrder, l.KeysWritten, l.OutOfOrder)
-	r.ClaimTiming(l.LastPagesP50 <= l.FirstPagesP50*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.LastPagesP50), report.Milliseconds(l.FirstPagesP50))
+	r.Assert(l.ListedInOrder == l.KeysWritten && l.OutOfOrder == 0, "each record is listed once, in order", "%d of %d, and %d others", l.ListedInOrder, l.KeysWritten, l.OutOfOrder)
+	r.AssertTiming(l.LastPagesP50 <= l.FirstPagesP50*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.LastPagesP50), report.Milliseconds(l.FirstPagesP50))
 	var loads []measure.LatencyRow
 	for _, turn := range t.Phases {
 		loads = append(loads, turn.WriteStats)
 	}
 	for _, gone := range t.Removals {
 		loads = append(loads, gone.WriteStats)
-		r.Claim(gone.RowsBefore > 0 && gone.RowsLeft == 0, "no row is left ten minutes after "+gone.Description, "%d of %d after %.0f s", gone.RowsLeft, gone.RowsBefore, gone.Elapsed.Seconds())
+		r.Assert(gone.RowsBefore > 0 && gone.RowsLeft == 0, "no row is left ten minutes after "+gone.Description, "%d of %d after %.0f s", gone.RowsLeft, gone.RowsBefore, gone.Elapsed.Seconds())
 	}
 	var failed uint64
 	for _, writes := range loads {
-		r.Writes, failed = r.Writes+writes.SuccessCount, failed+writes.Count-writes.SuccessCount
+		r.AcknowledgedWrites, failed = r.AcknowledgedWrites+writes.SuccessCount, failed+writes.Count-writes.SuccessCount
 	}
 	load.AssertNoFailures(r, failed)
-	r.Group("").ClaimConverged(t.FinalStateDifference)
+	r.AssertionGroup("").AssertConverged(t.FinalStateDifference)
 	return r
 }
 

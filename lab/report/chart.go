@@ -118,7 +118,7 @@ func colours() []color.Color {
 func (c Chart) drawablePoints(curve Curve) plotter.XYs {
 	var xys plotter.XYs
 	for _, point := range curve.Points {
-		off := c.X.Log && point.X <= 0 || c.Y.Log && point.Y <= 0
+		off := c.X.LogScale && point.X <= 0 || c.Y.LogScale && point.Y <= 0
 		if !off && !math.IsNaN(point.Y) && !math.IsInf(point.Y, 0) {
 			xys = append(xys, plotter.XY(point))
 		}

@@ -9,7 +9,7 @@ import (
 
 func TestClasses_AreThoseOfRegions(t *testing.T) {
 	for _, want := range region.Classes() {
-		if !slices.ContainsFunc(classDesigns(), func(c classDesign) bool { return c.name == want }) {
+		if !slices.ContainsFunc(dataClassDescriptions(), func(c dataClassDescription) bool { return c.name == want }) {
 			t.Errorf("the ledger says nothing of %v: add it to classes.go", want)
 		}
 	}

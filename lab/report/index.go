@@ -31,14 +31,14 @@ func renderIndex(records []*Record) []byte {
 	t := Table{Header: []string{"run", "started", "took", "writes", "claims", "commit", "machine", "command"}}
 	var writes uint64
 	for _, r := range records {
-		writes += r.Writes
+		writes += r.AcknowledgedWrites
 		t.Add(
 			fmt.Sprintf("[%s](%s.md)", r.Title, r.Name),
 			r.Started.UTC().Format("2006-01-02 15:04"),
 			r.Elapsed.Round(time.Second).String(),
-			humanize.Comma(int64(r.Writes)),
-			r.Score(),
-			r.Commit(),
+			humanize.Comma(int64(r.AcknowledgedWrites)),
+			r.FormatPassFail(),
+			r.ShortCommit(),
 			r.Machine.DescribeHardware(),
 			"`"+r.Command+"`, seed "+fmt.Sprint(r.Seed),
 		)
@@ -49,16 +49,16 @@ func renderIndex(records []*Record) []byte {
 	return out.Bytes()
 }
 
-// Score formats the number of failed assertions or, if none failed, the number that passed.
-func (r *Record) Score() string {
-	if broken := len(r.FailedClaims()); broken > 0 {
-		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Claims))
+// FormatPassFail formats the number of failed assertions or, if none failed, the number that passed.
+func (r *Record) FormatPassFail() string {
+	if broken := len(r.FailedAssertions()); broken > 0 {
+		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Assertions))
 	}
-	return fmt.Sprintf("%d held", len(r.Claims))
+	return fmt.Sprintf("%d held", len(r.Assertions))
 }
 
-// Commit returns the abbreviated hash of the measured commit, followed by "+" if the work tree was modified.
-func (r *Record) Commit() string {
+// ShortCommit returns the abbreviated hash of the measured commit, followed by "+" if the work tree was modified.
+func (r *Record) ShortCommit() string {
 	const digits = 10
 	commit := r.Machine.Commit
 	if len(commit) <= digits {

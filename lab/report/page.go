@@ -16,11 +16,11 @@ import (
 func (r *Record) renderMarkdown() []byte {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "# %s\n\n%s\n", r.Title, r.Description)
-	if len(r.Claims) > 0 {
+	if len(r.Assertions) > 0 {
 		fmt.Fprintf(&out, "\n| claim | found | |\n|---|---|---|\n")
 	}
-	for _, c := range r.Claims {
-		fmt.Fprintf(&out, "| %s | %s | %s |\n", c.Text, c.Found, c.verdict())
+	for _, c := range r.Assertions {
+		fmt.Fprintf(&out, "| %s | %s | %s |\n", c.Text, c.Observed, c.verdict())
 	}
 	if len(r.Charts) > 0 {
 		fmt.Fprintf(&out, "\n![%s](%s.svg)\n", r.Title, r.Name)
@@ -41,14 +41,14 @@ func (r *Record) Print(out io.Writer) {
 	for _, t := range r.Tables {
 		t.Print(out)
 	}
-	for _, c := range r.Claims {
-		fmt.Fprintf(out, "%s: %s (%s)\n", c.verdict(), c.Text, c.Found)
+	for _, c := range r.Assertions {
+		fmt.Fprintf(out, "%s: %s (%s)\n", c.verdict(), c.Text, c.Observed)
 	}
 	fmt.Fprintf(out, "%s; %s\n", r.Command, strings.Join(r.runConditions(), "; "))
 }
 
-func (c Claim) verdict() string {
-	if c.Held {
+func (c Assertion) verdict() string {
+	if c.Passed {
 		return "held"
 	}
 	return "BROKEN"
@@ -65,6 +65,6 @@ func (r *Record) runConditions() []string {
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
 		r.Machine.DescribeHardware() + ", " + r.Machine.GoVersion,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
-		fmt.Sprintf("%s writes acknowledged", humanize.Comma(int64(r.Writes))),
+		fmt.Sprintf("%s writes acknowledged", humanize.Comma(int64(r.AcknowledgedWrites))),
 	}
 }

@@ -22,15 +22,15 @@ type Record struct {
 	Machine     gen.Machine   `json:"machine"`
 	Network     Network       `json:"network"`
 
-	// Writes is the number of individual writes that Pangea acknowledged during the run.
-	Writes uint64 `json:"writes"`
+	// AcknowledgedWrites is the number of individual writes that Pangea acknowledged during the run.
+	AcknowledgedWrites uint64 `json:"writes"`
 
-	Claims []Claim `json:"claims"`
-	Tables []Table `json:"tables"`
-	Charts []Chart `json:"charts,omitempty"`
+	Assertions []Assertion `json:"claims"`
+	Tables     []Table     `json:"tables"`
+	Charts     []Chart     `json:"charts,omitempty"`
 
-	// Figures holds the experiment's raw data, which is written only to figures/NAME.json.
-	Figures any `json:"figures,omitempty"`
+	// RawData holds the experiment's raw data, which is written only to figures/NAME.json.
+	RawData any `json:"figures,omitempty"`
 }
 
 // Network is the latency matrix that was simulated during a run.
@@ -42,33 +42,33 @@ type Network struct {
 // NetworkOf returns the latency matrix of t.
 func NetworkOf(t *topology.Topology) Network { return Network{RTT: t.RTT, Jitter: t.Jitter} }
 
-// FailedClaims returns the assertions that did not hold.
-func (r *Record) FailedClaims() []Claim {
-	return slices.DeleteFunc(slices.Clone(r.Claims), func(c Claim) bool { return c.Held })
+// FailedAssertions returns the assertions that did not hold.
+func (r *Record) FailedAssertions() []Assertion {
+	return slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return c.Passed })
 }
 
 // CorrectnessHeld reports whether all assertions passed, ignoring the timing-dependent ones.
 func (r *Record) CorrectnessHeld() bool {
-	return !slices.ContainsFunc(r.Claims, func(c Claim) bool { return !c.Held && !c.TimingDependent })
+	return !slices.ContainsFunc(r.Assertions, func(c Assertion) bool { return !c.Passed && !c.TimingDependent })
 }
 
 // Err returns an error that describes the first failed assertion, or nil if all passed.
 func (r *Record) Err() error {
-	broken := r.FailedClaims()
+	broken := r.FailedAssertions()
 	switch len(broken) {
 	case 0:
 		return nil
 	case 1:
-		return fmt.Errorf("it does not hold that %s: %s", broken[0].Text, broken[0].Found)
+		return fmt.Errorf("it does not hold that %s: %s", broken[0].Text, broken[0].Observed)
 	}
-	return fmt.Errorf("%d of %d claims do not hold, the first: %s: %s", len(broken), len(r.Claims), broken[0].Text, broken[0].Found)
+	return fmt.Errorf("%d of %d claims do not hold, the first: %s: %s", len(broken), len(r.Assertions), broken[0].Text, broken[0].Observed)
 }
 
-var nameOK = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
+var validNamePattern = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
 
 func (r *Record) validate() error {
 	switch {
-	case !nameOK.MatchString(r.Name):
+	case !validNamePattern.MatchString(r.Name):
 		return fmt.Errorf("the name of a record is %q: want a-z, digits and dashes", r.Name)
 	case r.Title == "" || r.Command == "":
 		return fmt.Errorf("record %s: no title or no command", r.Name)

@@ -20,19 +20,19 @@ func record(name string, writes uint64) *Record {
 	r := &Record{
 		Name: name, Title: "The title of " + name, Description: "What was done.", Command: "lab " + name + " -seed 7", Seed: 7,
 		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Elapsed: 90 * time.Second,
-		Machine: gen.Machine{Cores: 2, Platform: "linux/amd64", GoVersion: "go1.26", Commit: "0123456789abcdef+"},
-		Network: Network{RTT: map[string]time.Duration{"us-eu": 80 * time.Millisecond}, Jitter: 10 * time.Millisecond},
-		Writes:  writes,
-		Tables:  []Table{{Caption: "Steps", Header: []string{"rate", "lag"}, Rows: [][]string{{"1000", "41 | ms"}}}},
+		Machine:            gen.Machine{Cores: 2, Platform: "linux/amd64", GoVersion: "go1.26", Commit: "0123456789abcdef+"},
+		Network:            Network{RTT: map[string]time.Duration{"us-eu": 80 * time.Millisecond}, Jitter: 10 * time.Millisecond},
+		AcknowledgedWrites: writes,
+		Tables:             []Table{{Caption: "Steps", Header: []string{"rate", "lag"}, Rows: [][]string{{"1000", "41 | ms"}}}},
 		Charts: []Chart{
 			{Title: "lag", X: Axis{Label: "s"}, Y: Axis{Label: "ms"}, Curves: []Curve{{Name: "us → eu", Points: []XY{{0, 40}, {1, 41}}}}},
-			{Title: "p99", X: Axis{Label: "rate", Log: true}, Y: Axis{Label: "ms", Log: true}, Curves: []Curve{
+			{Title: "p99", X: Axis{Label: "rate", LogScale: true}, Y: Axis{Label: "ms", LogScale: true}, Curves: []Curve{
 				{Name: "writes", Points: []XY{{0, 0}, {10, 5}, {100, 50}}, ShowPoints: true}, {Name: "nothing"},
 			}},
 		},
 	}
-	r.Claim(true, "the lag is flat", "%d of %d links", 6, 6)
-	r.Group("relay off: ").ClaimTiming(true, "it converges within 3 s", "%.1f s", 1.5)
+	r.Assert(true, "the lag is flat", "%d of %d links", 6, 6)
+	r.AssertionGroup("relay off: ").AssertTiming(true, "it converges within 3 s", "%.1f s", 1.5)
 	return r
 }
 
@@ -90,7 +90,7 @@ func TestChart_LeavesOutWhatHasNoPlace(t *testing.T) {
 	for _, c := range []struct {
 		chart Chart
 		want  int
-	}{{Chart{}, 3}, {Chart{X: Axis{Log: true}}, 2}, {Chart{Y: Axis{Log: true}}, 2}} {
+	}{{Chart{}, 3}, {Chart{X: Axis{LogScale: true}}, 2}, {Chart{Y: Axis{LogScale: true}}, 2}} {
 		if got := len(c.chart.drawablePoints(curve)); got != c.want {
 			t.Errorf("%+v: %d points, want %d", c.chart, got, c.want)
 		}
@@ -109,7 +109,7 @@ func TestAxis_LogTicks(t *testing.T) {
 		{7, 7, "5 10"},
 	} {
 		var labels []string
-		for _, tick := range logTicks(roundDown(c.low), roundUp(c.high)) {
+		for _, tick := range logTicks(roundDownToTick(c.low), roundUpToTick(c.high)) {
 			labels = append(labels, tick.Label)
 		}
 		if got := strings.Join(labels, " "); got != c.want {
@@ -122,7 +122,7 @@ func TestIndex_AddsUpAllRecords(t *testing.T) {
 	dir := t.TempDir()
 	broken := record("lag", 2_000_000)
 	broken.Started = broken.Started.Add(-time.Hour)
-	broken.Claim(false, "there is a knee", "none")
+	broken.Assert(false, "there is a knee", "none")
 	for _, r := range []*Record{record("soak", 1), broken, record("soak", 48_000_001)} {
 		if err := r.Write(dir); err != nil {
 			t.Fatal(err)
@@ -173,7 +173,7 @@ func TestRecord_ErrNamesTheFirstBrokenClaim(t *testing.T) {
 	if err := r.Err(); err != nil {
 		t.Errorf("got %v, want none", err)
 	}
-	r.Claim(false, "the memory is flat", "us rises")
+	r.Assert(false, "the memory is flat", "us rises")
 	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "the memory is flat: us rises") {
 		t.Errorf("got %v", err)
 	}
@@ -206,14 +206,14 @@ func wellFormed(t *testing.T, text string) {
 
 func TestLedger_JoinsClaimsOfSeveralSubjects(t *testing.T) {
 	dir, r := t.TempDir(), record("partition", 1)
-	r.Claims = nil
-	r.Group("relay off: ").Claim(true, "both sides take writes", "7 of 7")
-	r.Group("").Claim(true, "there are 3 regions", "3")
-	r.Group("relay on: ").ClaimTiming(false, "both sides take writes", "5 of 7")
+	r.Assertions = nil
+	r.AssertionGroup("relay off: ").Assert(true, "both sides take writes", "7 of 7")
+	r.AssertionGroup("").Assert(true, "there are 3 regions", "3")
+	r.AssertionGroup("relay on: ").AssertTiming(false, "both sides take writes", "5 of 7")
 	if err := r.Write(dir); err != nil {
 		t.Fatal(err)
 	}
-	page, err := Ledger(dir, []string{"partition", "soak"})
+	page, err := RenderLedgerPage(dir, []string{"partition", "soak"})
 	for _, want := range []string{
 		"| both sides take writes | relay off: 7 of 7; relay on: **BROKEN**: 5 of 7 | [partition](results/partition.md) |\n| there are 3 regions | 3 |",
 		"run `pangea exp soak`",

@@ -47,7 +47,7 @@ func (t Table) Markdown() string { return t.writer().RenderMarkdown() }
 
 // writer returns a table writer that aligns numeric columns to the right and text to the left.
 func (t Table) writer() table.Writer {
-	w := measure.NewTable(row(t.Header)...)
+	w := measure.NewTable(toTableRow(t.Header)...)
 	figure := regexp.MustCompile(`^[-+]?\d\S*( [a-zA-Z%µ]{1,2})?( \(.*\))?$`)
 	var columns []table.ColumnConfig
 	for i := 1; i < len(t.Header); i++ { // the first column names the row
@@ -57,7 +57,7 @@ func (t Table) writer() table.Writer {
 	}
 	w.SetColumnConfigs(columns)
 	for _, cells := range t.Rows {
-		w.AppendRow(row(cells))
+		w.AppendRow(toTableRow(cells))
 	}
 	return w
 }
@@ -77,7 +77,7 @@ func (t Table) mostCellsMatch(pattern *regexp.Regexp, column int) bool {
 	return balance > 0
 }
 
-func row(cells []string) table.Row {
+func toTableRow(cells []string) table.Row {
 	r := make(table.Row, len(cells))
 	for i, c := range cells {
 		r[i] = c

@@ -22,13 +22,13 @@ func (r *Record) Write(dir string) error {
 		return fmt.Errorf("encode record %s: %w", r.Name, err)
 	}
 	short := *r
-	short.Charts, short.Figures = nil, nil
+	short.Charts, short.RawData = nil, nil
 	record, err := json.MarshalIndent(short, "", " ")
 	if err != nil {
 		return fmt.Errorf("encode record %s: %w", r.Name, err)
 	}
 	var svg bytes.Buffer
-	if err := r.draw(&svg); err != nil {
+	if err := r.writeChartsSVG(&svg); err != nil {
 		return fmt.Errorf("draw the curves of %s: %w", r.Name, err)
 	}
 	// Write NAME.json last: its presence makes README.md link to the other files.
@@ -46,7 +46,7 @@ func (r *Record) Write(dir string) error {
 	return WriteIndex(dir)
 }
 
-func (r *Record) draw(out io.Writer) error {
+func (r *Record) writeChartsSVG(out io.Writer) error {
 	if len(r.Charts) == 0 {
 		return nil
 	}

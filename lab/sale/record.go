@@ -22,36 +22,36 @@ func (f *findings) record(p plan) *report.Record {
 			"The counter is decremented, and incremented again if the result is below 0. With a handle for each unit there are %d units, and as many times fewer buyers; "+
 			"each is given the name of a free unit, so a sale is one claim. A real shop would have to search for one.",
 			p.rate, p.units, busyRegion, partitionedRegion, quietRegion, partitionedRegion, p.cut, p.partitionStart().Seconds(), f.Handles.Units),
-		Tables: []report.Table{f.salesTable(), f.waitsTable(), f.Turns.table()}, Figures: f,
+		Tables: []report.Table{f.salesTable(), f.waitsTable(), f.Turns.table()}, RawData: f,
 		Charts: []report.Chart{{Title: "Units sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
 	}
 	for _, one := range results {
-		r.Writes += uint64(one.All.Sold)
+		r.AcknowledgedWrites += uint64(one.All.Sold)
 		r.Charts[0].Curves = append(r.Charts[0].Curves, one.curve)
 	}
 	timed, _ := acknowledged(slices.Concat(f.Turns.Takes, f.Turns.Increments))
-	r.Writes += uint64(timed)
-	f.claim(r.Group("").Class(region.Stock))
-	r.Group("").ClaimConverged(f.Differs)
+	r.AcknowledgedWrites += uint64(timed)
+	f.claim(r.AssertionGroup("").ForDataClass(region.Stock))
+	r.AssertionGroup("").AssertConverged(f.Differs)
 	return r
 }
 
-func (f *findings) claim(of report.ClaimGroup) {
+func (f *findings) claim(of report.AssertionGroup) {
 	s, c, h := f.Stock, f.Counter, f.Handles
-	of.Claim(s.soldExactly(f.Left) && f.NoPartition.soldExactly(0), "a stock sells all its units and no more, though a region is cut off",
+	of.Assert(s.soldExactly(f.Left) && f.NoPartition.soldExactly(0), "a stock sells all its units and no more, though a region is cut off",
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
 		s.All.Sold, s.Units, s.All.NoResponse, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
-	of.ClaimTiming(c.All.Sold > c.Units, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Units, c.All.Sold-c.Units)
-	of.ClaimTiming(h.All.Latency.Median > s.All.Latency.Median, "a handle for each unit is slower",
+	of.AssertTiming(c.All.Sold > c.Units, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Units, c.All.Sold-c.Units)
+	of.AssertTiming(h.All.Latency.Median > s.All.Latency.Median, "a handle for each unit is slower",
 		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Latency.Median, h.All.Latency.P99, s.All.Latency.Median, s.All.Latency.P99)
 	waited, takes := s.Waited[beforePartition]+s.Waited[afterPartition], s.Phases[beforePartition].Sold+s.Phases[afterPartition].Sold
-	of.ClaimTiming(float64(waited) <= maxWaitedFraction*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
+	of.AssertTiming(float64(waited) <= maxWaitedFraction*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
 		"%.2f %%: %d waited, and %d units were sold", 100*float64(waited)/float64(takes), waited, takes)
-	of.ClaimTiming(float64(f.NoPartition.totalWaited()) <= maxWaitedFraction*float64(f.NoPartition.All.Sold), "without a cut at most 1 % of them wait",
+	of.AssertTiming(float64(f.NoPartition.totalWaited()) <= maxWaitedFraction*float64(f.NoPartition.All.Sold), "without a cut at most 1 % of them wait",
 		"%.2f %%: %d waited; %d buyers refused although units were left", 100*float64(f.NoPartition.totalWaited())/float64(f.NoPartition.All.Sold), f.NoPartition.totalWaited(), f.NoPartition.All.RefusedDespiteStock)
 	take, increment := p99(f.Turns.Takes).Median, p99(f.Turns.Increments).Median
 	_, failed := acknowledged(slices.Concat(f.Turns.Takes, f.Turns.Increments))
-	of.ClaimTiming(take <= maxLatencyRatio*increment && failed == 0 && f.Turns.Waited == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
+	of.AssertTiming(take <= maxLatencyRatio*increment && failed == 0 && f.Turns.Waited == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
 		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Turns.Waited)
 }
 

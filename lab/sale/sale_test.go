@@ -49,7 +49,7 @@ func TestRecord_BreaksEachClaim(t *testing.T) {
 		}
 		spoil(f)
 		var broken []string
-		for _, c := range f.record(plan{1000, 10, time.Minute}).FailedClaims() {
+		for _, c := range f.record(plan{1000, 10, time.Minute}).FailedAssertions() {
 			broken = append(broken, c.Text)
 		}
 		if len(broken) != min(len(claim), 1) || slices.ContainsFunc(broken, func(text string) bool { return !strings.Contains(text, claim) }) {

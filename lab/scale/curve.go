@@ -41,13 +41,13 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 		s.world = firstRegions(world, n)
 		regions.settings = append(regions.settings, s)
 	}
-	present := curve{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", Log: true}}
+	present := curve{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", LogScale: true}}
 	for _, n := range rows {
 		s := at(float64(n))
 		s.rows, s.load.KeyCount = n, n
 		present.settings = append(present.settings, s)
 	}
-	size := curve{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", Log: true}}
+	size := curve{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", LogScale: true}}
 	for _, n := range values {
 		s := at(float64(n))
 		s.load.ValueBytes = n

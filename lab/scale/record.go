@@ -16,19 +16,19 @@ func buildRecord(c curve, points []*point, steady float64) *report.Record {
 		Description: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
 			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
 			"%.0f writes/s, or of the rate that changes.", len(points[0].Peak), points[0].Peak[0].Load.Duration, steady),
-		Tables: []report.Table{resultsTable(c, points)}, Charts: charts(c, points), Figures: points,
+		Tables: []report.Table{resultsTable(c, points)}, Charts: charts(c, points), RawData: points,
 	}
 	var trials []*load.Trial
 	var differ []string
 	for _, p := range points {
-		r.Writes += uint64(p.Rows)
+		r.AcknowledgedWrites += uint64(p.Rows)
 		trials = append(append(trials, p.Peak...), p.Steady...)
 		if p.Difference != "" {
 			differ = append(differ, fmt.Sprintf("%s %.0f: %s", c.axis.Label, p.X, p.Difference))
 		}
 	}
 	load.AssertAllAcknowledged(r, trials...)
-	r.Claim(len(differ) == 0, "all regions hold the same at the end of each point", "%s",
+	r.Assert(len(differ) == 0, "all regions hold the same at the end of each point", "%s",
 		cmp.Or(strings.Join(differ, "; "), fmt.Sprintf("%[1]d of %[1]d do", len(points))))
 	return r
 }
@@ -64,7 +64,7 @@ func charts(c curve, points []*point) []report.Chart {
 			curve("lowest", func(p *point) float64 { return peak(p).Min }),
 			curve("highest", func(p *point) float64 { return peak(p).Max }),
 		}},
-		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", Log: true}, Curves: []report.Curve{
+		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", LogScale: true}, Curves: []report.Curve{
 			curve("write", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).WriteP99).Median }),
 			curve("read", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).ReadP99).Median }),
 		}},

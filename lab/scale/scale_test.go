@@ -87,8 +87,8 @@ func TestRecord(t *testing.T) {
 	}
 	r := buildRecord(curve{name: "rows"}, points, 100)
 	reporttest.WantBroken(t, r)
-	if r.Writes != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
-		t.Errorf("got %s, %d writes and %+v", r.Name, r.Writes, r.Charts[0].Curves[0])
+	if r.AcknowledgedWrites != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
+		t.Errorf("got %s, %d writes and %+v", r.Name, r.AcknowledgedWrites, r.Charts[0].Curves[0])
 	}
 	points[1].Steady[0].Failed, points[0].Difference = 1, "they differ"
 	reporttest.WantBroken(t, buildRecord(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")

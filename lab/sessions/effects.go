@@ -20,14 +20,14 @@ func causalRecord(findings []*Finding) *report.Record {
 			"The removals are of tags that %s added and %s saw and removed, and %s receives the removals first: a check of what merges make of another order (I7), wait or no wait. "+
 			"The switch does not reach them: an entry always waits for the adds that it takes away, since a set keeps no trace of what is removed.",
 			causeRegion, effectRegion, observerRegion, farRTT, effectRegion, nearRTT, observerRegion, causeRegion, effectRegion, observerRegion),
-		Figures: findings,
+		RawData: findings,
 	}
 	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
 	chart := report.Chart{Title: "From the acknowledgement of B until " + observerRegion + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		complete, inverted := f.count(workload.MergeableClasses(), workload.MergeableClasses())
 		behind, alone := f.times()
-		r.Writes += uint64(2*complete + 2*f.Removed)
+		r.AcknowledgedWrites += uint64(2*complete + 2*f.Removed)
 		pairs.Add(report.OnOff(f.CausalWait), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
 			quantileCells(behind), quantileCells(alone), f.Removed, f.Reordered, f.Resurrected)
 		curve := report.Curve{Name: "causal wait " + report.OnOff(f.CausalWait)}
@@ -35,7 +35,7 @@ func causalRecord(findings []*Finding) *report.Record {
 			curve.Points = append(curve.Points, report.XY{X: float64(percent), Y: behind[min(percent*complete/100, complete-1)]})
 		}
 		chart.Curves = append(chart.Curves, curve)
-		f.claim(r.Group("causal wait "+report.OnOff(f.CausalWait)+": "), complete, inverted)
+		f.claim(r.AssertionGroup("causal wait "+report.OnOff(f.CausalWait)+": "), complete, inverted)
 	}
 	r.Tables, r.Charts = []report.Table{pairs, inversionsByClass(findings)}, []report.Chart{chart}
 	return r
@@ -78,16 +78,16 @@ func quantileCells(ms []float64) []string {
 	return []string{fmt.Sprintf("%.0f", s.Median), fmt.Sprintf("%.0f", s.P99)}
 }
 
-func (f *Finding) claim(of report.ClaimGroup, complete, inverted int) {
-	of.ClaimTiming(complete == len(f.Observations) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Observations))
+func (f *Finding) claim(of report.AssertionGroup, complete, inverted int) {
+	of.AssertTiming(complete == len(f.Observations) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Observations))
 	if f.CausalWait {
-		of.Headline().Claim(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
+		of.InSummary().Assert(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
 	} else {
-		of.Headline().Claim(inverted > 0, "some clients see an effect before its cause", "%d of %d", inverted, complete)
+		of.InSummary().Assert(inverted > 0, "some clients see an effect before its cause", "%d of %d", inverted, complete)
 	}
-	of.Claim(f.SelfTestPassed, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.SelfTestPassed)
-	of.Headline().Claim(f.Resurrected == 0 && f.Reordered > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Reordered)
-	of.ClaimConverged(f.Difference)
+	of.Assert(f.SelfTestPassed, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.SelfTestPassed)
+	of.InSummary().Assert(f.Resurrected == 0 && f.Reordered > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Reordered)
+	of.AssertConverged(f.Difference)
 }
 
 // inversionsByClass returns a table of how often an effect was visible before its cause, for each combination of the

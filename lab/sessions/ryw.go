@@ -163,29 +163,29 @@ func rywRecord(counts []*ReadStats) *report.Record {
 		Description: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
 			"one for every ordered pair of regions. Stale: the read does not show the write that was acknowledged just before. " +
 			"Back: a counter shows less than the same client had read. Refused: the region says that it has not caught up (503), instead of serving the read.",
-		Figures: counts,
+		RawData: counts,
 	}
 	t := report.Table{Header: []string{"client", "reads", "stale", "back", "refused", "failed"}}
 	for _, c := range counts {
-		r.Writes += uint64(c.Reads + c.Refused)
+		r.AcknowledgedWrites += uint64(c.Reads + c.Refused)
 		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.NonMonotonic, c.Refused, c.Failed)
-		c.claim(r.Group("").Headline())
+		c.claim(r.AssertionGroup("").InSummary())
 	}
 	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}
 	return r
 }
 
-func (c *ReadStats) claim(r report.ClaimGroup) {
+func (c *ReadStats) claim(r report.AssertionGroup) {
 	found := func(n int) string { return fmt.Sprintf("%d of %d reads, %d failed", n, c.Reads, c.Failed) }
 	sound := c.stale() == 0 && c.Reads > 0 && c.Failed == 0
 	switch c.Mode {
 	case SameRegion:
-		r.Claim(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
+		r.Assert(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
 	case OtherRegion:
-		r.ClaimTiming(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
+		r.AssertTiming(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
 	case OtherRegionWithVector:
-		r.Claim(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
-		r.ClaimTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
+		r.Assert(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
+		r.AssertTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 

@@ -26,7 +26,7 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),
 		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
 			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
-		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t)}, Charts: charts(t), Figures: t,
+		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t)}, Charts: charts(t), RawData: t,
 	}
 	load.AssertAllAcknowledged(r, t)
 	if t.Load.Rate > 0 {
@@ -34,21 +34,21 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 	}
 	claimLag(r, t)
 	claimMemory(r, t, memory)
-	r.Group("").ClaimConverged(difference)
+	r.AssertionGroup("").AssertConverged(difference)
 	return r
 }
 
 func claimLag(r *report.Record, t *load.Trial) {
-	lasts := r.Group("").Headline()
+	lasts := r.AssertionGroup("").InSummary()
 	rising, slow := t.LinksWithRisingLag(), []string{}
 	for _, l := range t.Links {
 		if l.VisibilityLag.Count == 0 || l.VisibilityLag.P50 >= maxLagP50 || l.VisibilityLag.P99 >= maxLagP99 {
 			slow = append(slow, l.Name)
 		}
 	}
-	lasts.ClaimTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", joinNames(rising, len(t.Links)), t.Load.Duration)
-	lasts.ClaimTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
-	r.ClaimTiming(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
+	lasts.AssertTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", joinNames(rising, len(t.Links)), t.Load.Duration)
+	lasts.AssertTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
+	r.AssertTiming(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
 }
 
 // formatWorstLag formats the highest p50 and p99 visibility lag of the links.
@@ -73,9 +73,9 @@ func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 		}
 	}
 	if t.Load.Duration >= warmUpDuration {
-		r.ClaimTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", joinNames(rising, regions))
+		r.AssertTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", joinNames(rising, regions))
 	}
-	r.ClaimTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
+	r.AssertTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
 }
 
 func joinNames(found []string, of int) string {

@@ -57,7 +57,7 @@ func charts(t *load.Trial) []report.Chart {
 	for _, l := range t.Links {
 		lag.Curves = append(lag.Curves, report.CurveOf(l.Name, l.Lag.Curve, func(p trend.Point) (x, y float64) { return p.At, p.Value * 1000 }))
 	}
-	memory := report.Chart{Title: "Memory of each process", X: seconds, Y: report.Axis{Label: "MB", Log: true}}
+	memory := report.Chart{Title: "Memory of each process", X: seconds, Y: report.Axis{Label: "MB", LogScale: true}}
 	for _, p := range t.Processes {
 		memory.Curves = append(memory.Curves, report.CurveOf(p.Name, p.RSS.Curve, func(p trend.Point) (x, y float64) { return p.At, p.Value / 1e6 }))
 	}

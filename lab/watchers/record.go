@@ -16,15 +16,15 @@ func (t *trial) record() *report.Record {
 			"Each watcher has a prefix of its own, and each write is under one of them. Times count from when a write was due. "+
 			"Cores and memory are those of the region's process, without its Postgres and without the system's buffers of connections. "+
 			"Writers, watchers and all regions share the machine.", t.Float("rate"), t.region, t.Int("watchers")),
-		Figures: t.findings,
-		Writes:  uint64(t.WhileResuming.Writes + t.Slow.Written),
+		RawData:            t.findings,
+		AcknowledgedWrites: uint64(t.WhileResuming.Writes + t.Slow.Written),
 	}
 	turns := report.Table{
 		Caption: "The turns, in their order. Times are in ms. A process keeps memory for a while after its watchers have left.",
 		Header:  []string{"watchers", "writes", "failed", "response p50", "response p99", "delivery p50", "delivery p99", "cores", "MB"},
 	}
 	for _, turn := range t.Phases {
-		r.Writes += uint64(turn.Writes)
+		r.AcknowledgedWrites += uint64(turn.Writes)
 		watchers, p50, p99 := 0, "–", "–"
 		if turn.Watched {
 			watchers, p50, p99 = t.Int("watchers"), report.Milliseconds(turn.DeliveryLatency.P50), report.Milliseconds(turn.DeliveryLatency.P99)
@@ -33,7 +33,7 @@ func (t *trial) record() *report.Record {
 			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))
 	}
 	r.Tables = []report.Table{turns, t.costTable()}
-	t.claim(r.Group("").Headline())
+	t.claim(r.AssertionGroup("").InSummary())
 	return r
 }
 
@@ -60,17 +60,17 @@ func (t *trial) costTable() report.Table {
 	return costs
 }
 
-func (t *trial) claim(r report.ClaimGroup) {
-	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher receives every write under its prefix, also after reconnecting", "%d of %d writes were not delivered", t.Missed, t.Written)
+func (t *trial) claim(r report.AssertionGroup) {
+	r.Assert(t.Written > 0 && t.Missed == 0, "each watcher receives every write under its prefix, also after reconnecting", "%d of %d writes were not delivered", t.Missed, t.Written)
 	s := t.Slow
-	r.Claim(s.CutOff && s.AfterResume > 0 && s.BeforeResume+s.AfterResume == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
+	r.Assert(s.CutOff && s.AfterResume > 0 && s.BeforeResume+s.AfterResume == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
 		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.BeforeResume, s.AfterResume)
 	p99 := func(u phase) float64 { return u.WriteLatency.P99.Seconds() }
 	with, without := t.median(true, p99), t.median(false, p99)
 	failed := slices.ContainsFunc(t.Phases, func(u phase) bool { return u.Failed > 0 })
-	r.ClaimTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
+	r.AssertTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
 		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
-	r.ClaimTiming(t.ResumeTime < 10*time.Second && t.WhileResuming.Failed == 0, "all watchers resume within 10 s, while the writes go on",
+	r.AssertTiming(t.ResumeTime < 10*time.Second && t.WhileResuming.Failed == 0, "all watchers resume within 10 s, while the writes go on",
 		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
 		report.Seconds(t.ResumeTime), t.ResumeCores, report.Seconds(t.DisconnectedFor), report.Milliseconds(t.WhileResuming.WriteLatency.P99), t.WhileResuming.Failed)
 }

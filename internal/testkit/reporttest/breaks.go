@@ -12,11 +12,11 @@ import (
 func WantBroken(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
-	for _, c := range r.FailedClaims() {
+	for _, c := range r.FailedAssertions() {
 		broken = append(broken, c.Text)
 	}
-	if !slices.Equal(broken, want) || len(r.Claims) == 0 {
-		t.Errorf("of %d claims these are broken:\n%q\nwant\n%q", len(r.Claims), broken, want)
+	if !slices.Equal(broken, want) || len(r.Assertions) == 0 {
+		t.Errorf("of %d claims these are broken:\n%q\nwant\n%q", len(r.Assertions), broken, want)
 	}
 }
 
@@ -24,12 +24,12 @@ func WantBroken(t testing.TB, r *report.Record, want ...string) {
 // claim passes without measurements.
 func WantAllBroken(t testing.TB, r *report.Record) {
 	t.Helper()
-	for _, c := range r.Claims {
-		if c.Held {
-			t.Errorf("%s: held, by %s", c.Text, c.Found)
+	for _, c := range r.Assertions {
+		if c.Passed {
+			t.Errorf("%s: held, by %s", c.Text, c.Observed)
 		}
 	}
-	if len(r.Claims) == 0 {
+	if len(r.Assertions) == 0 {
 		t.Error("there are no claims")
 	}
 }
