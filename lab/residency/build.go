@@ -12,34 +12,34 @@ import (
 	"strings"
 )
 
-// pinCheck is the source line that keeps writes to pinned keys, which must stay in one region, out of the replicated
-// log. For the self-test, disabledPinCheck replaces it with a condition that is never true.
+// pinCheckSource is the source line that keeps writes to pinned keys, which must stay in one region, out of the replicated
+// log. For the self-test, disabledPinCheckSource replaces it with a condition that is never true.
 const (
-	pinCheck         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
-	disabledPinCheck = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
+	pinCheckSource         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
+	disabledPinCheckSource = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
 )
 
-// build is a region binary in a temporary directory.
-type build struct{ dir, program string }
+// tempBinary is a region binary in a temporary directory.
+type tempBinary struct{ dir, path string }
 
-func (b *build) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
+func (b *tempBinary) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
 
 // buildLeakyRegion builds a deliberately broken region binary from the current checkout. It replicates pinned records,
 // which should stay in one region.
-func buildLeakyRegion(ctx context.Context) (b *build, err error) {
+func buildLeakyRegion(ctx context.Context) (b *tempBinary, err error) {
 	const module = "github.com/pangea-db/pangea/"
-	source, err := output(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
+	source, err := commandOutput(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
 	if err != nil {
 		return nil, fmt.Errorf("find the source, which this experiment builds a region from: run it in a checkout: %w", err)
 	}
-	b = &build{}
+	b = &tempBinary{}
 	if b.dir, err = os.MkdirTemp("", "pangea-residency-"); err != nil {
 		return nil, err
 	}
-	b.program = filepath.Join(b.dir, "region")
-	overlay, err := b.overlay(filepath.Join(source, "plan.go"))
+	b.path = filepath.Join(b.dir, "region")
+	overlay, err := b.writeBuildOverlay(filepath.Join(source, "plan.go"))
 	if err == nil {
-		_, err = output(exec.CommandContext(ctx, "go", "build", "-trimpath", "-overlay", overlay, "-o", b.program, module+"cmd/region"))
+		_, err = commandOutput(exec.CommandContext(ctx, "go", "build", "-trimpath", "-overlay", overlay, "-o", b.path, module+"cmd/region"))
 	}
 	if err != nil {
 		b.remove()
@@ -48,25 +48,25 @@ func buildLeakyRegion(ctx context.Context) (b *build, err error) {
 	return b, nil
 }
 
-// overlay writes a copy of the Go source file in which disabledPinCheck replaces pinCheck. It returns the path to pass
+// writeBuildOverlay writes a copy of the Go source file in which disabledPinCheckSource replaces pinCheckSource. It returns the path to pass
 // to `go build -overlay`.
-func (b *build) overlay(file string) (overlay string, err error) {
+func (b *tempBinary) writeBuildOverlay(file string) (overlay string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", err
 	}
-	if bytes.Count(text, []byte(pinCheck)) != 1 {
-		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheck)
+	if bytes.Count(text, []byte(pinCheckSource)) != 1 {
+		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheckSource)
 	}
 	changed := filepath.Join(b.dir, "plan.go")
 	replaced, err := json.Marshal(map[string]any{"Replace": map[string]string{file: changed}})
 	overlay = filepath.Join(b.dir, "overlay.json")
 	return overlay, errors.Join(err,
-		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheck), []byte(disabledPinCheck), 1), 0o644),
+		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheckSource), []byte(disabledPinCheckSource), 1), 0o644),
 		os.WriteFile(overlay, replaced, 0o644))
 }
 
-func output(cmd *exec.Cmd) (string, error) {
+func commandOutput(cmd *exec.Cmd) (string, error) {
 	var complaint bytes.Buffer
 	cmd.Stderr = &complaint
 	out, err := cmd.Output()

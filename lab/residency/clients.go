@@ -13,28 +13,28 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// route builds one kind of API request that contains markers (unique searchable strings). If storesData is set, the
+// requestTemplate builds one kind of API request that contains markers (unique searchable strings). If storesData is set, the
 // request is a valid write, and the region that accepts it must store the markers.
-type route struct {
-	name   string
-	stores bool
-	make   func(key string, mark func() string) request.Request
+type requestTemplate struct {
+	name         string
+	storesData   bool
+	buildRequest func(key string, mark func() string) request.Request
 }
 
-// routes returns the API requests that take a key, including some malformed requests.
-func routes() (all []route) {
+// requestTemplates returns the API requests that take a key, including some malformed requests.
+func requestTemplates() (all []requestTemplate) {
 	for _, class := range workload.MergeableClasses() {
 		_, example := class.BuildWrite("", workload.WritePayload{})
-		all = append(all, route{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
-			_, r := markedWrite(class, key, mark)
+		all = append(all, requestTemplate{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
+			_, r := writeWithMarkers(class, key, mark)
 			if class == workload.Profile {
 				r.IdempotencyKey = mark()
 			}
 			return r
 		}})
 	}
-	return append(all, []route{
-		{"POST /batch", true, batch},
+	return append(all, []requestTemplate{
+		{"POST /batch", true, batchWithMarkers},
 		{"GET /profile", false, func(key string, _ func() string) request.Request { return request.Read("profile", key) }},
 		{"removal of no tag", false, func(key string, mark func() string) request.Request { return request.RemoveTag(key, mark()) }},
 		{"X-Ack: peer", false, func(key string, mark func() string) request.Request {
@@ -51,9 +51,9 @@ func routes() (all []route) {
 	}...)
 }
 
-// markedWrite returns a write of the given data class. Every string value in it is a new marker (unique searchable
+// writeWithMarkers returns a write of the given data class. Every string value in it is a new marker (unique searchable
 // string).
-func markedWrite(class workload.DataClass, key string, mark func() string) (workload.OpKind, request.Request) {
+func writeWithMarkers(class workload.DataClass, key string, mark func() string) (workload.OpKind, request.Request) {
 	const blank = "BLANK"
 	op, r := class.BuildWrite(key, workload.WritePayload{UniqueValue: blank, PrefsField: blank, Increment: 1})
 	for range bytes.Count(r.Body, []byte(blank)) {
@@ -62,11 +62,11 @@ func markedWrite(class workload.DataClass, key string, mark func() string) (work
 	return op, r
 }
 
-// batch returns a batch with a write of each class to key, interleaved with writes to an unpinned key.
-func batch(key string, mark func() string) request.Request {
+// batchWithMarkers returns a batch with a write of each class to key, interleaved with writes to an unpinned key.
+func batchWithMarkers(key string, mark func() string) request.Request {
 	var lines []byte
 	for _, class := range workload.MergeableClasses() {
-		op, r := markedWrite(class, key, mark)
+		op, r := writeWithMarkers(class, key, mark)
 		members := `"value":` + string(r.Body)
 		if r.Method == http.MethodPost { // a POST body holds arguments rather than a value
 			members = string(r.Body[1 : len(r.Body)-1])
@@ -78,33 +78,33 @@ func batch(key string, mark func() string) request.Request {
 
 func quoted(text string) []byte { return fmt.Appendf(nil, "%q", text) }
 
-// clients sends requests that contain markers (unique searchable strings) to all regions and routers.
-type clients struct {
-	markers *markerRegistry
-	at      map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
+// markerSender sends requests that contain markers (unique searchable strings) to all regions and routers.
+type markerSender struct {
+	markers           *markerRegistry
+	clientsByEndpoint map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
 }
 
-func connect(w *experiment.World, m *markerRegistry) (*clients, error) {
-	c := &clients{markers: m, at: map[string]*client.Client{}}
+func connect(w *experiment.World, m *markerRegistry) (*markerSender, error) {
+	c := &markerSender{markers: m, clientsByEndpoint: map[string]*client.Client{}}
 	for _, r := range w.Topology.Regions {
 		router, err := client.New("http://"+r.Router, requestTimeout)
 		if err != nil {
 			return nil, err
 		}
-		c.at[r.Name], c.at["router "+r.Name] = w.Regions[r.Name], router
+		c.clientsByEndpoint[r.Name], c.clientsByEndpoint["router "+r.Name] = w.Regions[r.Name], router
 	}
 	return c, nil
 }
 
-// write sends one request of every kind in requestTemplates to each named endpoint, to all endpoints concurrently. It
+// sendAllRequests sends one request of every kind in requestTemplates to each named endpoint, to all endpoints concurrently. It
 // returns the number of acknowledged writes.
-func (c *clients) write(stage string, what kind, to ...string) (taken int) {
+func (c *markerSender) sendAllRequests(stage string, what markerKind, to ...string) (taken int) {
 	var sending errgroup.Group
 	counts := make([]int, len(to))
 	for i, at := range to {
 		sending.Go(func() error {
-			for _, r := range routes() {
-				if c.send(r, Marker{Stage: stage, Route: r.name, SentTo: at, Kind: what}) {
+			for _, r := range requestTemplates() {
+				if c.send(r, Marker{Stage: stage, RequestName: r.name, SentTo: at, Kind: what}) {
 					counts[i]++
 				}
 			}
@@ -120,26 +120,26 @@ func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 
 // send sends one request with new marker strings, and reports whether it was an acknowledged write. A refusal is not an
 // error, because the experiment only checks where the markers end up.
-func (c *clients) send(r route, mark Marker) bool {
+func (c *markerSender) send(r requestTemplate, mark Marker) bool {
 	var numbers []int
 	next := func() string {
-		text, number := c.markers.next(mark)
+		text, number := c.markers.register(mark)
 		numbers = append(numbers, number)
 		return text
 	}
-	prefix := prefix
+	prefix := pinnedKeyPrefix
 	if mark.Kind == replicated {
 		prefix = "open:"
 	}
 	var body bytes.Buffer
-	response, err := c.at[mark.SentTo].Do(r.make(prefix+next(), next), &body)
-	kept := err == nil && r.stores && response.Status < 300 && !bytes.Contains(body.Bytes(), []byte("/problems/"))
-	c.markers.setExpected(numbers, kept)
+	response, err := c.clientsByEndpoint[mark.SentTo].Do(r.buildRequest(prefix+next(), next), &body)
+	kept := err == nil && r.storesData && response.Status < 300 && !bytes.Contains(body.Bytes(), []byte("/problems/"))
+	c.markers.setExpectedAtHome(numbers, kept)
 	return kept
 }
 
-func (c *clients) close() {
-	for _, one := range c.at {
+func (c *markerSender) close() {
+	for _, one := range c.clientsByEndpoint {
 		one.Close()
 	}
 }

@@ -9,22 +9,24 @@ import (
 
 // Marker describes a unique string that was sent in a request, so that it can be searched for later.
 type Marker struct {
-	Stage          string `json:"stage"`
-	Route          string `json:"route"`
-	SentTo         string `json:"at"`   // region or router that received the request
-	Kind           kind   `json:"kind"` // where the marker is allowed to appear
-	ExpectedAtHome bool   `json:"kept"` // whether the region to which the key is pinned acknowledged the write, and must still have it
+	Stage                string     `json:"stage"`
+	RequestName          string     `json:"route"`
+	SentTo               string     `json:"at"`   // region or router that received the request
+	Kind                 markerKind `json:"kind"` // where the marker is allowed to appear
+	ExpectedInHomeRegion bool       `json:"kept"` // whether the region to which the key is pinned acknowledged the write, and must still have it
 }
 
-func (m Marker) String() string { return fmt.Sprintf("%s at %s (%s)", m.Route, m.SentTo, m.Stage) }
+func (m Marker) String() string {
+	return fmt.Sprintf("%s at %s (%s)", m.RequestName, m.SentTo, m.Stage)
+}
 
-// kind determines in which regions a marker (unique searchable string) may be found.
-type kind string
+// markerKind determines in which regions a marker (unique searchable string) may be found.
+type markerKind string
 
 const (
-	pinned          kind = "pinned"  // allowed only in the region to which the key is pinned
-	replicated      kind = "shared"  // expected everywhere, because the key is not pinned
-	leakedOnPurpose kind = "planted" // pinned, but expected everywhere, because the self-test has disabled pinning
+	pinned          markerKind = "pinned"  // allowed only in the region to which the key is pinned
+	replicated      markerKind = "shared"  // expected everywhere, because the key is not pinned
+	leakedOnPurpose markerKind = "planted" // pinned, but expected everywhere, because the self-test has disabled pinning
 )
 
 // markerRegistry numbers and remembers all markers (unique searchable strings) that were sent in requests.
@@ -35,8 +37,8 @@ type markerRegistry struct {
 	sent []Marker
 }
 
-// next registers a new marker, and returns its text and number.
-func (m *markerRegistry) next(mark Marker) (text string, number int) {
+// register registers a new marker, and returns its text and number.
+func (m *markerRegistry) register(mark Marker) (text string, number int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	number = len(m.sent)
@@ -44,12 +46,12 @@ func (m *markerRegistry) next(mark Marker) (text string, number int) {
 	return m.Marker(number), number
 }
 
-// setExpected sets ExpectedAtHome on the markers with the given numbers.
-func (m *markerRegistry) setExpected(numbers []int, kept bool) {
+// setExpectedAtHome sets ExpectedInHomeRegion on the markers with the given numbers.
+func (m *markerRegistry) setExpectedAtHome(numbers []int, kept bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, i := range numbers {
-		m.sent[i].ExpectedAtHome = kept
+		m.sent[i].ExpectedInHomeRegion = kept
 	}
 }
 
@@ -66,6 +68,6 @@ func (m *markerRegistry) markLostFrom(from int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for i := range m.sent[from:] {
-		m.sent[from+i].ExpectedAtHome = false
+		m.sent[from+i].ExpectedInHomeRegion = false
 	}
 }

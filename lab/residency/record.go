@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-func buildRecord(f *Finding) *report.Record {
+func buildRecord(f *Results) *report.Record {
 	r := &report.Record{
 		Title: "Records that stay in one region",
 		Description: "Keys that begin with gdpr: are pinned to eu. Each key and each value has a mark, a text that is nowhere else. Clients sent " +
@@ -18,35 +18,35 @@ func buildRecord(f *Finding) *report.Record {
 	}
 	stages := report.Table{Caption: "The faults, and the marks that were sent during and after each.", Header: []string{"fault", "times", "marks", "writes that eu took", "took s"}}
 	for _, s := range f.Stages {
-		r.AcknowledgedWrites += uint64(s.Acknowledged)
-		stages.Add(s.Name, s.Times, s.Sent, s.Acknowledged, report.Seconds(s.Elapsed))
+		r.AcknowledgedWrites += uint64(s.AcknowledgedWrites)
+		stages.Add(s.Name, s.Repetitions, s.MarkersSent, s.AcknowledgedWrites, report.Seconds(s.Elapsed))
 	}
 	places := report.Table{
 		Caption: "Marks by the place where they were found. One that is at two regions counts twice.",
 		Header:  []string{"place", "pinned, in eu", "pinned, elsewhere", "without a home, elsewhere", "not withheld, elsewhere"},
 	}
 	for _, p := range f.Locations {
-		places.Add(p.Kind, p.PinnedAtHome, p.PinnedElsewhere, p.Replicated, p.LeakedOnPurpose)
+		places.Add(p.LocationKind, p.PinnedAtHome, p.PinnedElsewhere, p.UnpinnedElsewhere, p.LeakedOnPurpose)
 	}
 	r.Tables = []report.Table{stages, places}
-	f.claim(r)
+	f.addAssertions(r)
 	return r
 }
 
-func (f *Finding) claim(r *report.Record) {
-	at := map[string]LocationCounts{}
+func (f *Results) addAssertions(r *report.Record) {
+	at := map[string]MarkerCounts{}
 	for _, p := range f.Locations {
-		at[p.Kind] = p
+		at[p.LocationKind] = p
 	}
 	r.AssertionGroup("").InSummary().Assert(r.AcknowledgedWrites > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), formatExamples(f.Leaks))
-	r.Assert(f.Compared > 0 && len(f.Missing) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.Missing), f.Compared, formatExamples(f.Missing))
-	r.Assert(f.Compared > 0 && len(f.Miscounted) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.Miscounted), formatExamples(f.Miscounted))
-	r.Assert(slices.Contains(f.Donors, home), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.Donors, ", "))
-	r.Assert(min(at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
-		"%d, %d, %d and %d", at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated)
-	r.Assert(min(at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose)
-	r.Assert(f.LedgerEvents > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.LedgerEvents, formatExamples(f.Unbalanced))
-	r.AssertionGroup("").AssertConverged(f.Difference)
+	r.Assert(f.ExpectedMarkerCount > 0 && len(f.MissingMarkers) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.MissingMarkers), f.ExpectedMarkerCount, formatExamples(f.MissingMarkers))
+	r.Assert(f.ExpectedMarkerCount > 0 && len(f.WrongCounters) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.WrongCounters), formatExamples(f.WrongCounters))
+	r.Assert(slices.Contains(f.SnapshotSources, homeRegion), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.SnapshotSources, ", "))
+	r.Assert(min(at[inTables].UnpinnedElsewhere, at[inPostgresFiles].UnpinnedElsewhere, at[inStreamFiles].UnpinnedElsewhere, at[inLinkTraffic].UnpinnedElsewhere) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
+		"%d, %d, %d and %d", at[inTables].UnpinnedElsewhere, at[inPostgresFiles].UnpinnedElsewhere, at[inStreamFiles].UnpinnedElsewhere, at[inLinkTraffic].UnpinnedElsewhere)
+	r.Assert(min(at[inTables].LeakedOnPurpose, at[inLinkTraffic].LeakedOnPurpose) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[inTables].LeakedOnPurpose, at[inLinkTraffic].LeakedOnPurpose)
+	r.Assert(f.LedgerEvents > 0 && len(f.UnbalancedLedgerRows) == 0, "the ledgers of all regions balance", "%d events%s", f.LedgerEvents, formatExamples(f.UnbalancedLedgerRows))
+	r.AssertionGroup("").AssertConverged(f.StateDifference)
 }
 
 // formatExamples formats up to three elements of list, each preceded by "; ".

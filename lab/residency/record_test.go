@@ -7,11 +7,11 @@ import (
 )
 
 // sound is a world in which everything is as it should be: 0 is pinned, 1 has no home, 2 was not withheld.
-func sound() (*Finding, []Marker, map[location]map[int]bool) {
-	f := &Finding{Stages: []*Stage{{Name: "no fault", Acknowledged: 1}}, Compared: 1, LedgerEvents: 3, Donors: []string{home}}
-	found := map[location]map[int]bool{{home, tables}: {0: true, 1: true, 2: true}, {"us_eu_http", link}: {1: true, 2: true}}
-	for _, what := range []string{tables, database, stream} {
-		found[location{"us", what}] = map[int]bool{1: true, 2: true}
+func sound() (*Results, []Marker, map[searchLocation]map[int]bool) {
+	f := &Results{Stages: []*StageStats{{Name: "no fault", AcknowledgedWrites: 1}}, ExpectedMarkerCount: 1, LedgerEvents: 3, SnapshotSources: []string{homeRegion}}
+	found := map[searchLocation]map[int]bool{{homeRegion, inTables}: {0: true, 1: true, 2: true}, {"us_eu_http", inLinkTraffic}: {1: true, 2: true}}
+	for _, what := range []string{inTables, inPostgresFiles, inStreamFiles} {
+		found[searchLocation{"us", what}] = map[int]bool{1: true, 2: true}
 	}
 	return f, []Marker{{Kind: pinned}, {Kind: replicated}, {Kind: leakedOnPurpose}}, found
 }
@@ -19,18 +19,26 @@ func sound() (*Finding, []Marker, map[location]map[int]bool) {
 func TestRecord_Claims(t *testing.T) {
 	for _, test := range []struct {
 		want  []string
-		spoil func(*Finding, map[location]map[int]bool)
+		spoil func(*Results, map[searchLocation]map[int]bool)
 	}{
-		{nil, func(*Finding, map[location]map[int]bool) {}},
-		{[]string{"nothing of a pinned record leaves its region"}, func(_ *Finding, found map[location]map[int]bool) { found[location{"us", logs}] = map[int]bool{0: true} }},
-		{[]string{"nothing of a pinned record leaves its region"}, func(_ *Finding, found map[location]map[int]bool) { found[location{"us_eu_http", link}][0] = true }},
-		{[]string{"the same search finds all that eu has acknowledged there"}, func(f *Finding, _ map[location]map[int]bool) { f.Missing = []string{"a mark"} }},
-		{[]string{"eu shows every counter as it has acknowledged it"}, func(f *Finding, _ map[location]map[int]bool) { f.Miscounted = []string{"a counter"} }},
-		{[]string{"a region with empty disks has installed a snapshot of eu"}, func(f *Finding, _ map[location]map[int]bool) { f.Donors = []string{"us"} }},
-		{[]string{"it finds keys without a home in tables, files and streams of others, and on links"}, func(_ *Finding, found map[location]map[int]bool) { delete(found, location{"us", stream}) }},
-		{[]string{"it finds pinned keys elsewhere once they are not withheld"}, func(_ *Finding, found map[location]map[int]bool) { delete(found[location{"us", tables}], 2) }},
-		{[]string{"the ledgers of all regions balance"}, func(f *Finding, _ map[location]map[int]bool) { f.Unbalanced = []string{"a row"} }},
-		{[]string{"all regions converge"}, func(f *Finding, _ map[location]map[int]bool) { f.Difference = "they differ" }},
+		{nil, func(*Results, map[searchLocation]map[int]bool) {}},
+		{[]string{"nothing of a pinned record leaves its region"}, func(_ *Results, found map[searchLocation]map[int]bool) {
+			found[searchLocation{"us", inProcessLogs}] = map[int]bool{0: true}
+		}},
+		{[]string{"nothing of a pinned record leaves its region"}, func(_ *Results, found map[searchLocation]map[int]bool) {
+			found[searchLocation{"us_eu_http", inLinkTraffic}][0] = true
+		}},
+		{[]string{"the same search finds all that eu has acknowledged there"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.MissingMarkers = []string{"a mark"} }},
+		{[]string{"eu shows every counter as it has acknowledged it"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.WrongCounters = []string{"a counter"} }},
+		{[]string{"a region with empty disks has installed a snapshot of eu"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.SnapshotSources = []string{"us"} }},
+		{[]string{"it finds keys without a home in tables, files and streams of others, and on links"}, func(_ *Results, found map[searchLocation]map[int]bool) {
+			delete(found, searchLocation{"us", inStreamFiles})
+		}},
+		{[]string{"it finds pinned keys elsewhere once they are not withheld"}, func(_ *Results, found map[searchLocation]map[int]bool) {
+			delete(found[searchLocation{"us", inTables}], 2)
+		}},
+		{[]string{"the ledgers of all regions balance"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.UnbalancedLedgerRows = []string{"a row"} }},
+		{[]string{"all regions converge"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.StateDifference = "they differ" }},
 	} {
 		f, sent, found := sound()
 		test.spoil(f, found)
@@ -40,5 +48,5 @@ func TestRecord_Claims(t *testing.T) {
 }
 
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, buildRecord(&Finding{Difference: "?"}))
+	reporttest.WantAllBroken(t, buildRecord(&Results{StateDifference: "?"}))
 }

@@ -45,7 +45,7 @@ func Experiment() experiment.Experiment {
 }
 
 // The pinned key prefix, and the region to which it is pinned.
-const prefix, home = "gdpr:", "eu"
+const pinnedKeyPrefix, homeRegion = "gdpr:", "eu"
 
 // requestTimeout is how long a request may take.
 const requestTimeout = 10 * time.Second
@@ -57,44 +57,44 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	defer build.remove()
 	l.UseSmallDisks()
-	f := &Finding{}
-	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, build.program) })
+	f := &Results{}
+	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, build.path) })
 	if err != nil {
 		return err
 	}
 	return l.SaveRecord(buildRecord(f))
 }
 
-// Finding holds the results of the residency experiment: where the markers (unique strings in the test data) were
+// Results holds the results of the residency experiment: where the markers (unique strings in the test data) were
 // found.
-type Finding struct {
-	Stages       []*Stage         `json:"stages"`
-	Locations    []LocationCounts `json:"places"`
-	Leaks        []string         `json:"leaks"`      // test data found outside the region to which it is pinned
-	Compared     int              `json:"compared"`   // markers expected in the home region, summed over all stages
-	Missing      []string         `json:"missing"`    // expected markers that were not found in the home region
-	Miscounted   []string         `json:"miscounted"` // counters whose value differs from the acknowledged increments
-	Donors       []string         `json:"donors"`     // regions from which the wiped region "ap" installed a snapshot
-	Difference   string           `json:"difference"` // how the regions differed before the self-test; empty if they were equal
-	LedgerEvents int64            `json:"booked"`     // total of committed events in the write accounting (ledgers) of all regions
-	Unbalanced   []string         `json:"unbalanced"`
+type Results struct {
+	Stages               []*StageStats  `json:"stages"`
+	Locations            []MarkerCounts `json:"places"`
+	Leaks                []string       `json:"leaks"`      // test data found outside the region to which it is pinned
+	ExpectedMarkerCount  int            `json:"compared"`   // markers expected in the home region, summed over all stages
+	MissingMarkers       []string       `json:"missing"`    // expected markers that were not found in the home region
+	WrongCounters        []string       `json:"miscounted"` // counters whose value differs from the acknowledged increments
+	SnapshotSources      []string       `json:"donors"`     // regions from which the wiped region "ap" installed a snapshot
+	StateDifference      string         `json:"difference"` // how the regions differed before the self-test; empty if they were equal
+	LedgerEvents         int64          `json:"booked"`     // total of committed events in the write accounting (ledgers) of all regions
+	UnbalancedLedgerRows []string       `json:"unbalanced"`
 }
 
-// Stage holds the statistics of one kind of fault and of the writes during and after it.
-type Stage struct {
-	Name         string        `json:"name"`
-	Times        int           `json:"times"`
-	Elapsed      time.Duration `json:"took_ns"` // total duration over all repetitions
-	Acknowledged int           `json:"taken"`   // writes acknowledged by the region to which the keys are pinned
-	Sent         int           `json:"sent"`    // number of markers (unique searchable strings) sent
+// StageStats holds the statistics of one kind of fault and of the writes during and after it.
+type StageStats struct {
+	Name               string        `json:"name"`
+	Repetitions        int           `json:"times"`
+	Elapsed            time.Duration `json:"took_ns"` // total duration over all repetitions
+	AcknowledgedWrites int           `json:"taken"`   // writes acknowledged by the region to which the keys are pinned
+	MarkersSent        int           `json:"sent"`    // number of markers (unique searchable strings) sent
 }
 
-// LocationCounts counts the markers (unique strings in the test data) found in one kind of location, such as tables or
+// MarkerCounts counts the markers (unique strings in the test data) found in one kind of location, such as tables or
 // network links.
-type LocationCounts struct {
-	Kind            string `json:"what"`
-	PinnedAtHome    int    `json:"home"`    // markers of pinned keys that were found in the region to which they are pinned
-	PinnedElsewhere int    `json:"pinned"`  // markers of pinned keys that were found anywhere else; each is a leak
-	Replicated      int    `json:"shared"`  // markers of unpinned keys found outside the home region, which show that the search works
-	LeakedOnPurpose int    `json:"planted"` // markers that the self-test's broken build leaked from the home region
+type MarkerCounts struct {
+	LocationKind      string `json:"what"`
+	PinnedAtHome      int    `json:"home"`    // markers of pinned keys that were found in the region to which they are pinned
+	PinnedElsewhere   int    `json:"pinned"`  // markers of pinned keys that were found anywhere else; each is a leak
+	UnpinnedElsewhere int    `json:"shared"`  // markers of unpinned keys found outside the home region, which show that the search works
+	LeakedOnPurpose   int    `json:"planted"` // markers that the self-test's broken build leaked from the home region
 }

@@ -11,35 +11,35 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// location identifies a place that is searched for test data: one kind of storage in a region, or the traffic of a
+// searchLocation identifies a place that is searched for test data: one kind of storage in a region, or the traffic of a
 // link.
-type location struct{ Owner, Kind string }
+type searchLocation struct{ RegionOrLink, Kind string }
 
 // The kinds of places that are searched for test data, as values of searchLocation.Kind.
 const (
-	tables   = "tables"
-	database = "files of Postgres"
-	stream   = "files of the log"
-	logs     = "lines of processes"
-	pages    = "pages"
-	link     = "links"
+	inTables        = "tables"
+	inPostgresFiles = "files of Postgres"
+	inStreamFiles   = "files of the log"
+	inProcessLogs   = "lines of processes"
+	inStatusPages   = "pages"
+	inLinkTraffic   = "links"
 )
 
 // searcher searches the regions for markers, and accumulates the results of all searches.
 type searcher struct {
 	*experiment.World
-	markers      *markerRegistry
-	found        map[location]map[int]bool
-	inHomeTables map[int]bool // markers in the home region's tables at the latest search
+	markers             *markerRegistry
+	markersByLocation   map[searchLocation]map[int]bool
+	markersInHomeTables map[int]bool // markers in the home region's tables at the latest search
 }
 
-// foundIn returns the set of markers found in a location, creating the set if necessary.
-func (s *searcher) foundIn(of, what string) map[int]bool {
-	p := location{of, what}
-	if s.found[p] == nil {
-		s.found[p] = map[int]bool{}
+// markersFoundIn returns the set of markers found in a location, creating the set if necessary.
+func (s *searcher) markersFoundIn(of, what string) map[int]bool {
+	p := searchLocation{of, what}
+	if s.markersByLocation[p] == nil {
+		s.markersByLocation[p] = map[int]bool{}
 	}
-	return s.found[p]
+	return s.markersByLocation[p]
 }
 
 // searchAll searches the database, stream files, process logs and status pages of every region.
@@ -47,9 +47,9 @@ func (s *searcher) searchAll(ctx context.Context) error {
 	for _, r := range s.Topology.Regions {
 		err := errors.Join(
 			s.searchDatabase(ctx, r.Name),
-			s.markers.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.foundIn(r.Name, stream)),
-			s.markers.SearchProcessLogs(s.StateDir(), r.Name, s.foundIn(r.Name, logs)),
-			s.markers.SearchPages(s.Regions[r.Name], s.foundIn(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
+			s.markers.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.markersFoundIn(r.Name, inStreamFiles)),
+			s.markers.SearchProcessLogs(s.StateDir(), r.Name, s.markersFoundIn(r.Name, inProcessLogs)),
+			s.markers.SearchPages(s.Regions[r.Name], s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)
 		}
@@ -57,7 +57,7 @@ func (s *searcher) searchAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = s.markers.SearchPages(router, s.foundIn(r.Name, pages), "/metrics", "/router/status")
+		err = s.markers.SearchPages(router, s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/router/status")
 		router.Close()
 		if err != nil {
 			return fmt.Errorf("search the router of %s: %w", r.Name, err)
@@ -84,12 +84,12 @@ func (s *searcher) searchDatabase(ctx context.Context, region string) error {
 	if err := s.markers.SearchTables(ctx, db, func(string) map[int]bool { return now }); err != nil {
 		return err
 	}
-	maps.Copy(s.foundIn(region, tables), now)
-	if region == home {
-		s.inHomeTables = now
+	maps.Copy(s.markersFoundIn(region, inTables), now)
+	if region == homeRegion {
+		s.markersInHomeTables = now
 	}
 	if _, err := db.ExecContext(ctx, "checkpoint"); err != nil {
 		return fmt.Errorf("have Postgres write its files: %w", err)
 	}
-	return s.markers.SearchFiles(dir, s.foundIn(region, database))
+	return s.markers.SearchFiles(dir, s.markersFoundIn(region, inPostgresFiles))
 }

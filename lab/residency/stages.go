@@ -15,64 +15,64 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// trial is the state of one run of the experiment.
-type trial struct {
+// experimentRun is the state of one run of the experiment.
+type experimentRun struct {
 	*experiment.World
-	*Finding
-	clients *clients
-	stage   string
-	current *Stage
+	*Results
+	clients      *markerSender
+	stageName    string
+	currentStage *StageStats
 }
 
-// step is a named fault and the function that injects and heals it.
-type step struct {
+// faultStage is a named fault and the function that injects and heals it.
+type faultStage struct {
 	name string
-	do   func(*trial, context.Context) error
+	do   func(*experimentRun, context.Context) error
 }
 
-func steps() []step {
-	return []step{
-		{"no fault", (*trial).runWithoutFault},
-		{"us and eu are cut off, and ap relays", (*trial).partition},
-		{"eu is killed", (*trial).kill},
-		{"ap joins with empty disks", (*trial).bootstrapFromHome},
-		{"eu is restored from a copy", (*trial).restore},
-		{"all are upgraded", (*trial).upgrade},
-		{"the disk of eu is full", (*trial).fillDisk},
-		{"eu loses its disks", (*trial).destroy},
+func faultStages() []faultStage {
+	return []faultStage{
+		{"no fault", (*experimentRun).runWithoutFault},
+		{"us and eu are cut off, and ap relays", (*experimentRun).partitionHomeRegion},
+		{"eu is killed", (*experimentRun).killHomeRegion},
+		{"ap joins with empty disks", (*experimentRun).bootstrapFromHome},
+		{"eu is restored from a copy", (*experimentRun).restoreHomeRegion},
+		{"all are upgraded", (*experimentRun).runRollingUpgrade},
+		{"the disk of eu is full", (*experimentRun).fillDisk},
+		{"eu loses its disks", (*experimentRun).destroyHomeRegion},
 	}
 }
 
 // runWithoutFault writes unpinned keys as a control. It writes in every region, because a stream holds only its own
 // region's writes.
-func (t *trial) runWithoutFault(context.Context) error {
-	t.clients.write(t.stage, replicated, t.Topology.RegionNames()...)
+func (t *experimentRun) runWithoutFault(context.Context) error {
+	t.clients.sendAllRequests(t.stageName, replicated, t.Topology.RegionNames()...)
 	return nil
 }
 
-func (t *trial) partition(ctx context.Context) error {
-	fault, err := t.Chaos().Partition([]string{"us", home}, "refuse")
+func (t *experimentRun) partitionHomeRegion(ctx context.Context) error {
+	fault, err := t.Chaos().Partition([]string{"us", homeRegion}, "refuse")
 	return t.writeDuringFault(ctx, fault, err, func() error {
 		_, err := t.AwaitReplication(ctx) // replication finishes despite the partition, because region "ap" relays the log of "eu" to "us"
 		return err
 	})
 }
 
-func (t *trial) kill(ctx context.Context) error {
-	fault, err := t.Chaos().Kill([]string{home})
+func (t *experimentRun) killHomeRegion(ctx context.Context) error {
+	fault, err := t.Chaos().Kill([]string{homeRegion})
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
-func (t *trial) bootstrapFromHome(ctx context.Context) error {
+func (t *experimentRun) bootstrapFromHome(ctx context.Context) error {
 	for range 8 { // retry until the snapshot comes from the home region: the wiped region uses the first peer to respond
-		if err := t.bootstrapOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
+		if err := t.bootstrapOnce(ctx); err != nil || slices.Contains(t.SnapshotSources, homeRegion) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *trial) bootstrapOnce(ctx context.Context) error {
+func (t *experimentRun) bootstrapOnce(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
 	err = t.writeDuringFault(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
 	if err != nil {
@@ -83,21 +83,21 @@ func (t *trial) bootstrapOnce(ctx context.Context) error {
 		return err
 	}
 	if status.Bootstrap != nil && status.Bootstrap.LastResult != nil {
-		t.Donors = append(t.Donors, status.Bootstrap.LastResult.Donor)
+		t.SnapshotSources = append(t.SnapshotSources, status.Bootstrap.LastResult.Donor)
 	}
 	return nil
 }
 
-// destroy destroys the home region's disks. All pinned records are lost, because no other region has them.
-func (t *trial) destroy(ctx context.Context) error {
-	fault, err := t.Chaos().Destroy([]string{home})
+// destroyHomeRegion destroys the home region's disks. All pinned records are lost, because no other region has them.
+func (t *experimentRun) destroyHomeRegion(ctx context.Context) error {
+	fault, err := t.Chaos().Destroy([]string{homeRegion})
 	t.clients.markers.markLostFrom(0)
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
-// restore backs up the home region, writes, and restores the backup, which loses those writes.
-func (t *trial) restore(ctx context.Context) error {
-	save, err := t.Chaos().SaveDisks([]string{home})
+// restoreHomeRegion backs up the home region, writes, and restores the backup, which loses those writes.
+func (t *experimentRun) restoreHomeRegion(ctx context.Context) error {
+	save, err := t.Chaos().SaveDisks([]string{homeRegion})
 	if err != nil {
 		return err
 	}
@@ -105,14 +105,14 @@ func (t *trial) restore(ctx context.Context) error {
 		return err
 	}
 	from := t.clients.markers.count()
-	t.write()
-	fault, err := t.Chaos().RestoreDisks([]string{home}, true)
+	t.writePinnedKeys()
+	fault, err := t.Chaos().RestoreDisks([]string{homeRegion}, true)
 	t.clients.markers.markLostFrom(from)
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
-// upgrade simulates a rolling upgrade by swapping each region's binary for the same build.
-func (t *trial) upgrade(ctx context.Context) error {
+// runRollingUpgrade simulates a rolling upgrade by swapping each region's binary for the same build.
+func (t *experimentRun) runRollingUpgrade(ctx context.Context) error {
 	for _, name := range t.Topology.RegionNames() {
 		program, err := t.ProgramCommand(ctx, "region")
 		if err != nil {
@@ -128,8 +128,8 @@ func (t *trial) upgrade(ctx context.Context) error {
 
 // fillDisk fills the disk of the home region's database, and writes while it is full. That needs a small dedicated
 // disk, which only root can mount; without one, the stage is skipped.
-func (t *trial) fillDisk(ctx context.Context) error {
-	fault, err := t.Chaos().FillDisk([]string{home})
+func (t *experimentRun) fillDisk(ctx context.Context) error {
+	fault, err := t.Chaos().FillDisk([]string{homeRegion})
 	if err == nil && fault.Inject(ctx) != nil {
 		t.Logf("no disk is full: that takes a mount, and so root")
 		return nil
@@ -139,12 +139,12 @@ func (t *trial) fillDisk(ctx context.Context) error {
 
 // writeUntilRefused writes until the home region refuses, because Postgres still has preallocated WAL space after the
 // disk is full.
-func (t *trial) writeUntilRefused() error {
+func (t *experimentRun) writeUntilRefused() error {
 	large := quoted(strings.Repeat("-", 60_000))
 	for i := range 2000 {
-		response, err := t.Regions[home].Do(request.PutProfile(fmt.Sprint("large", i%10), large), nil)
+		response, err := t.Regions[homeRegion].Do(request.PutProfile(fmt.Sprint("large", i%10), large), nil)
 		if err != nil || response.Status == http.StatusServiceUnavailable {
-			t.write()
+			t.writePinnedKeys()
 			return nil
 		}
 	}
@@ -154,14 +154,14 @@ func (t *trial) writeUntilRefused() error {
 // writeDuringFault injects fault, writes pinned keys, runs the optional callback more, and heals the fault. The writes
 // skip the endpoints listed in the last argument. The argument err is the error from creating the fault; if it is not
 // nil, it is returned at once.
-func (t *trial) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
+func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
 	if err != nil {
 		return err
 	}
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
-	t.write(without...)
+	t.writePinnedKeys(without...)
 	if more != nil {
 		if err := more(); err != nil {
 			return err
@@ -171,20 +171,20 @@ func (t *trial) writeDuringFault(ctx context.Context, fault chaos.Fault, err err
 	return err
 }
 
-// write sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the
+// writePinnedKeys sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the
 // listed ones.
-func (t *trial) write(without ...string) {
+func (t *experimentRun) writePinnedKeys(without ...string) {
 	var to []string
-	for name := range t.clients.at {
+	for name := range t.clients.clientsByEndpoint {
 		if !slices.Contains(without, name) {
 			to = append(to, name)
 		}
 	}
-	t.current.Acknowledged += t.clients.write(t.stage, pinned, to...)
+	t.currentStage.AcknowledgedWrites += t.clients.sendAllRequests(t.stageName, pinned, to...)
 }
 
 // runStage runs one fault, writes again after recovery, and searches all regions.
-func (t *trial) runStage(ctx context.Context, s *searcher, of step) error {
+func (t *experimentRun) runStage(ctx context.Context, s *searcher, of faultStage) error {
 	begun, sent := time.Now(), t.clients.markers.count()
 	t.beginStage(of.name)
 	err := of.do(t, ctx)
@@ -192,40 +192,40 @@ func (t *trial) runStage(ctx context.Context, s *searcher, of step) error {
 		err = t.awaitPinnedWrites(ctx)
 	}
 	if err == nil {
-		t.write()
+		t.writePinnedKeys()
 		_, err = t.AwaitReplication(ctx)
 	}
 	if err == nil {
 		err = s.searchAll(ctx)
 	}
 	if err == nil {
-		err = t.checkHome(s.inHomeTables)
+		err = t.checkHomeRegionData(s.markersInHomeTables)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", of.name, err)
 	}
 	took, sent := time.Since(begun), t.clients.markers.count()-sent
-	t.current.Elapsed, t.current.Sent, t.current.Times = t.current.Elapsed+took, t.current.Sent+sent, t.current.Times+1
+	t.currentStage.Elapsed, t.currentStage.MarkersSent, t.currentStage.Repetitions = t.currentStage.Elapsed+took, t.currentStage.MarkersSent+sent, t.currentStage.Repetitions+1
 	t.Logf("%s: %d marks, %.1f s", of.name, sent, took.Seconds())
 	return nil
 }
 
 // beginStage makes the named stage current, creating it on first use.
-func (t *trial) beginStage(name string) {
-	t.stage = name
-	i := slices.IndexFunc(t.Stages, func(s *Stage) bool { return s.Name == name })
+func (t *experimentRun) beginStage(name string) {
+	t.stageName = name
+	i := slices.IndexFunc(t.Stages, func(s *StageStats) bool { return s.Name == name })
 	if i < 0 {
-		i, t.Stages = len(t.Stages), append(t.Stages, &Stage{Name: name})
+		i, t.Stages = len(t.Stages), append(t.Stages, &StageStats{Name: name})
 	}
-	t.current = t.Stages[i]
+	t.currentStage = t.Stages[i]
 }
 
 // awaitPinnedWrites waits until the home region accepts writes to pinned keys, both directly and through its router.
-func (t *trial) awaitPinnedWrites(ctx context.Context) error {
-	counter := routes()[1]
+func (t *experimentRun) awaitPinnedWrites(ctx context.Context) error {
+	counter := requestTemplates()[1]
 	return experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
-		for _, at := range []string{home, "router " + home} {
-			if !t.clients.send(counter, Marker{Stage: t.stage, Route: counter.name, SentTo: at, Kind: pinned}) {
+		for _, at := range []string{homeRegion, "router " + homeRegion} {
+			if !t.clients.send(counter, Marker{Stage: t.stageName, RequestName: counter.name, SentTo: at, Kind: pinned}) {
 				return false, nil
 			}
 		}
