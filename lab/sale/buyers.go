@@ -16,18 +16,18 @@ const maxRequestsInFlight = 2000
 
 // purchase is the result of one buyer's request. Its times are relative to the scheduled arrival of the first buyer.
 type purchase struct {
-	region        string
-	due, finished time.Duration
-	outcome       outcome
+	region                  string
+	scheduledAt, finishedAt time.Duration
+	outcome                 purchaseOutcome
 }
 
 // buyerLoad is an open-loop load: buyers arrive at a constant rate, however long earlier buyers wait.
 type buyerLoad struct {
-	begun time.Time
+	startedAt time.Time
 
-	mu             sync.Mutex
-	purchases      []purchase    // in the order of their responses
-	lastNotSoldOut time.Duration // the time of the last response other than "sold out"
+	mu               sync.Mutex
+	purchases        []purchase    // in the order of their responses
+	onlySoldOutSince time.Duration // the time of the last response other than "sold out"
 }
 
 // run sends one purchase request for each of n buyers at the given rate, and waits for the responses. It stops early if
@@ -35,8 +35,8 @@ type buyerLoad struct {
 func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxRequestsInFlight)
-	gen.SendAtRate(ctx, c.begun, rate, uint64(n), func(i uint64, due time.Time) {
-		v := purchase{region: regionOf(r.IntN(100)), due: due.Sub(c.begun)}
+	gen.SendAtRate(ctx, c.startedAt, rate, uint64(n), func(i uint64, due time.Time) {
+		v := purchase{region: pickBuyerRegion(r.IntN(100)), scheduledAt: due.Sub(c.startedAt)}
 		waiting <- struct{}{}
 		buyers.Go(func() {
 			v.outcome = by.buy(w.Regions[v.region], int(i))
@@ -47,8 +47,8 @@ func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, r
 	buyers.Wait()
 }
 
-// regionOf maps a number from 0 to 99 to a region, in the ratio 90:9:1.
-func regionOf(percent int) string {
+// pickBuyerRegion maps a number from 0 to 99 to a region, in the ratio 90:9:1.
+func pickBuyerRegion(percent int) string {
 	switch {
 	case percent < 90:
 		return busyRegion
@@ -61,8 +61,8 @@ func regionOf(percent int) string {
 func (c *buyerLoad) record(v purchase) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if v.finished = time.Since(c.begun); v.outcome != soldOut {
-		c.lastNotSoldOut = v.finished
+	if v.finishedAt = time.Since(c.startedAt); v.outcome != soldOut {
+		c.onlySoldOutSince = v.finishedAt
 	}
 	c.purchases = append(c.purchases, v)
 }
@@ -71,11 +71,11 @@ func (c *buyerLoad) record(v purchase) {
 func (c *buyerLoad) soldOutFor() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Since(c.begun) - c.lastNotSoldOut
+	return time.Since(c.startedAt) - c.onlySoldOutSince
 }
 
-// tally summarizes a set of purchases.
-type tally struct {
+// purchaseStats summarizes a set of purchases.
+type purchaseStats struct {
 	Buyers              int           `json:"buyers"`
 	Sold                int           `json:"sold"`
 	RefusedDespiteStock int           `json:"refused_though_left"` // buyers refused while a unit was certainly unsold
@@ -85,7 +85,7 @@ type tally struct {
 
 // summarize returns the statistics of the purchases that the predicate picked selects. The argument units is the number
 // of units that were on sale.
-func summarize(visits []purchase, units int, picked func(purchase) bool) (t tally) {
+func summarize(visits []purchase, units int, picked func(purchase) bool) (t purchaseStats) {
 	var took []float64
 	for _, v := range visits {
 		if v.outcome == sold || v.outcome == noResponse {
@@ -96,7 +96,7 @@ func summarize(visits []purchase, units int, picked func(purchase) bool) (t tall
 		}
 		switch t.Buyers++; {
 		case v.outcome == sold:
-			t.Sold, took = t.Sold+1, append(took, 1000*(v.finished-v.due).Seconds())
+			t.Sold, took = t.Sold+1, append(took, 1000*(v.finishedAt-v.scheduledAt).Seconds())
 		case v.outcome == noResponse:
 			t.NoResponse++
 		case units > 0:
@@ -107,4 +107,4 @@ func summarize(visits []purchase, units int, picked func(purchase) bool) (t tall
 	return t
 }
 
-func everyone(purchase) bool { return true }
+func anyPurchase(purchase) bool { return true }

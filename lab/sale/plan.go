@@ -17,25 +17,27 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// plan holds the parameters of a sale.
-type plan struct {
-	units int
-	rate  float64
-	cut   time.Duration // the duration of the partition; 0 for none
+// salePlan holds the parameters of a sale.
+type salePlan struct {
+	units             int
+	buyersPerSecond   float64
+	partitionDuration time.Duration // the duration of the partition; 0 for none
 }
 
 // sellOutTime returns the time after which as many buyers have arrived as there are units.
-func (p plan) sellOutTime() time.Duration {
-	return time.Duration(float64(p.units) / p.rate * float64(time.Second))
+func (p salePlan) sellOutTime() time.Duration {
+	return time.Duration(float64(p.units) / p.buyersPerSecond * float64(time.Second))
 }
 
 // partitionStart returns when the partition must start in order to end shortly after the units would run out, which is
 // the worst case.
-func (p plan) partitionStart() time.Duration { return p.sellOutTime() + p.cut/12 - p.cut }
+func (p salePlan) partitionStart() time.Duration {
+	return p.sellOutTime() + p.partitionDuration/12 - p.partitionDuration
+}
 
-// scaled returns a plan with the same timing for a different number of units.
-func (p plan) scaled(units int) plan {
-	return plan{units, p.rate * float64(units) / float64(p.units), p.cut}
+// scaledToUnits returns a plan with the same timing for a different number of units.
+func (p salePlan) scaledToUnits(units int) salePlan {
+	return salePlan{units, p.buyersPerSecond * float64(units) / float64(p.units), p.partitionDuration}
 }
 
 // The phases of a sale.
@@ -46,29 +48,29 @@ const (
 	numPhases
 )
 
-// result holds the measurements of one sale.
-type result struct {
-	Strategy string            `json:"way"`
-	Units    int               `json:"pieces"`
-	All      tally             `json:"all"`
-	Phases   [numPhases]tally  `json:"phases"` // purchases, by the phase in which their response arrived
-	Regions  map[string]tally  `json:"regions"`
-	Waited   [numPhases]uint64 `json:"waited"` // purchases in each phase that had to wait for units from another region
+// saleResult holds the measurements of one sale.
+type saleResult struct {
+	Strategy         string                   `json:"way"`
+	Units            int                      `json:"pieces"`
+	Total            purchaseStats            `json:"all"`
+	Phases           [numPhases]purchaseStats `json:"phases"` // purchases, by the phase in which their response arrived
+	Regions          map[string]purchaseStats `json:"regions"`
+	CrossRegionWaits [numPhases]uint64        `json:"waited"` // purchases in each phase that had to wait for units from another region
 
-	phaseEnds [numPhases]time.Duration
-	curve     report.Curve
+	phaseEnds      [numPhases]time.Duration
+	unitsSoldCurve report.Curve
 }
 
-// sell runs one sale with the given strategy.
-func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*result, error) {
+// runSale runs one sale with the given strategy.
+func (p salePlan) runSale(ctx context.Context, w *experiment.World, by strategy) (*saleResult, error) {
 	w.Logf("%s: selling %d units", by.name, p.units)
-	if err := by.fill(ctx, w, p.units); err != nil {
+	if err := by.addInventory(ctx, w, p.units); err != nil {
 		return nil, err
 	}
-	r, c := &result{Strategy: by.name, Units: p.units, Regions: map[string]tally{}}, &buyerLoad{begun: time.Now()}
+	r, c := &saleResult{Strategy: by.name, Units: p.units, Regions: map[string]purchaseStats{}}, &buyerLoad{startedAt: time.Now()}
 	open, closeShop := context.WithTimeout(ctx, 3*p.sellOutTime())
 	var buyers sync.WaitGroup
-	buyers.Go(func() { c.run(open, w, by, p.rate, 3*p.units) })
+	buyers.Go(func() { c.run(open, w, by, p.buyersPerSecond, 3*p.units) })
 	end := func() { closeShop(); buyers.Wait() }
 	defer end()
 	err := r.runPhases(w, c, [numPhases]func() error{
@@ -85,26 +87,26 @@ func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*resu
 	if err != nil {
 		return nil, err
 	}
-	r.count(c.purchases)
+	r.summarizePurchases(c.purchases)
 	return r, nil
 }
 
 // runPartition drops all traffic to and from partitionedRegion for the planned time, and then heals the links.
-func (p plan) runPartition(ctx context.Context, w *experiment.World) error {
-	if p.cut == 0 {
+func (p salePlan) runPartition(ctx context.Context, w *experiment.World) error {
+	if p.partitionDuration == 0 {
 		return nil
 	}
 	cut, err := w.Chaos().Partition([]string{partitionedRegion}, string(links.Blackhole))
 	if err != nil {
 		return err
 	}
-	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Sleep(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
+	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Sleep(ctx, p.partitionDuration), cut.Heal(context.WithoutCancel(ctx)))
 }
 
 // runPhases runs steps in order, one per phase of the sale. For each phase it records the end time, and how many
 // purchases had to wait for units from another region.
-func (r *result) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]func() error) error {
-	earlier, err := countWaitedTakes(w)
+func (r *saleResult) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]func() error) error {
+	earlier, err := countCrossRegionWaits(w)
 	if err != nil {
 		return err
 	}
@@ -112,42 +114,42 @@ func (r *result) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]f
 		if err := step(); err != nil {
 			return err
 		}
-		r.phaseEnds[phase] = time.Since(c.begun)
-		now, err := countWaitedTakes(w)
+		r.phaseEnds[phase] = time.Since(c.startedAt)
+		now, err := countCrossRegionWaits(w)
 		if err != nil {
 			return err
 		}
-		r.Waited[phase], earlier = now-earlier, now
+		r.CrossRegionWaits[phase], earlier = now-earlier, now
 	}
 	return nil
 }
 
-func (r *result) count(visits []purchase) {
-	r.All = summarize(visits, r.Units, everyone)
+func (r *saleResult) summarizePurchases(visits []purchase) {
+	r.Total = summarize(visits, r.Units, anyPurchase)
 	for _, name := range regions() {
 		r.Regions[name] = summarize(visits, r.Units, func(v purchase) bool { return v.region == name })
 	}
 	begins := time.Duration(0)
 	for phase, ends := range r.phaseEnds {
-		r.Phases[phase] = summarize(visits, r.Units, func(v purchase) bool { return begins <= v.finished && v.finished < ends })
+		r.Phases[phase] = summarize(visits, r.Units, func(v purchase) bool { return begins <= v.finishedAt && v.finishedAt < ends })
 		begins = ends
 	}
-	r.curve.Name = r.Strategy
+	r.unitsSoldCurve.Name = r.Strategy
 	n, next := 0, time.Duration(0)
 	for _, v := range visits {
 		if v.outcome == sold {
 			n++
 		}
-		if v.finished >= next {
-			r.curve.Points = append(r.curve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Units)})
-			next = v.finished.Truncate(time.Second) + time.Second
+		if v.finishedAt >= next {
+			r.unitsSoldCurve.Points = append(r.unitsSoldCurve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Units)})
+			next = v.finishedAt.Truncate(time.Second) + time.Second
 		}
 	}
 }
 
-// countWaitedTakes returns how many stock purchases have had to wait for units from another region so far, summed over
+// countCrossRegionWaits returns how many stock purchases have had to wait for units from another region so far, summed over
 // the metrics of all regions.
-func countWaitedTakes(w *experiment.World) (n uint64, err error) {
+func countCrossRegionWaits(w *experiment.World) (n uint64, err error) {
 	for name, c := range w.Regions {
 		var body bytes.Buffer
 		if _, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body); err != nil {

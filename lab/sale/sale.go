@@ -48,15 +48,15 @@ const busyRegion, partitionedRegion, quietRegion = "us", "eu", "ap"
 
 func regions() []string { return []string{busyRegion, partitionedRegion, quietRegion} }
 
-// findings holds the measurements of one run.
-type findings struct {
-	Turns       latencyComparison `json:"turns"`
-	NoPartition *result           `json:"stock_without_a_cut"`
-	Stock       *result           `json:"stock"`
-	Counter     *result           `json:"counter"`
-	Handles     *result           `json:"handles"`
-	Left        int64             `json:"left"` // the units left in the stock after the sale
-	Differs     string            `json:"difference"`
+// experimentResults holds the measurements of one run.
+type experimentResults struct {
+	Latencies            latencyComparison `json:"turns"`
+	SaleWithoutPartition *saleResult       `json:"stock_without_a_cut"`
+	StockSale            *saleResult       `json:"stock"`
+	CounterSale          *saleResult       `json:"counter"`
+	HandlePerUnitSale    *saleResult       `json:"handles"`
+	UnitsLeft            int64             `json:"left"` // the units left in the stock after the sale
+	StateDifference      string            `json:"difference"`
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -65,38 +65,38 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	p := plan{units: l.Int("pieces"), rate: l.Float("rate"), cut: l.Duration("cut")}
+	p := salePlan{units: l.Int("pieces"), buyersPerSecond: l.Float("rate"), partitionDuration: l.Duration("cut")}
 	if p.partitionStart() <= 0 {
 		return errors.New("the cut is longer than the sale: give a shorter -cut, more -pieces or a lower -rate")
 	}
-	f := &findings{}
+	f := &experimentResults{}
 	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, p) }); err != nil {
 		return err
 	}
-	return l.SaveRecord(f.record(p))
+	return l.SaveRecord(f.buildRecord(p))
 }
 
-func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (err error) {
-	if err = f.Turns.measure(ctx, w, p.rate); err != nil {
+func (f *experimentResults) measure(ctx context.Context, w *experiment.World, p salePlan) (err error) {
+	if err = f.Latencies.measure(ctx, w, p.buyersPerSecond); err != nil {
 		return err
 	}
-	calm := fromStock("calm")
+	calm := stockStrategy("calm")
 	calm.name += " without a cut"
-	if f.NoPartition, err = (plan{units: p.units, rate: p.rate}).sell(ctx, w, calm); err != nil {
+	if f.SaleWithoutPartition, err = (salePlan{units: p.units, buyersPerSecond: p.buyersPerSecond}).runSale(ctx, w, calm); err != nil {
 		return err
 	}
-	if f.Stock, err = p.sell(ctx, w, fromStock("sale")); err != nil {
+	if f.StockSale, err = p.runSale(ctx, w, stockStrategy("sale")); err != nil {
 		return err
 	}
-	if f.Left, err = unitsLeft(w, "sale"); err != nil {
+	if f.UnitsLeft, err = unitsLeft(w, "sale"); err != nil {
 		return err
 	}
-	if f.Counter, err = p.sell(ctx, w, fromCounter("sale")); err != nil {
+	if f.CounterSale, err = p.runSale(ctx, w, counterStrategy("sale")); err != nil {
 		return err
 	}
-	if f.Handles, err = p.scaled(w.Int("handles")).sell(ctx, w, byHandles("sale")); err != nil {
+	if f.HandlePerUnitSale, err = p.scaledToUnits(w.Int("handles")).runSale(ctx, w, handlePerUnitStrategy("sale")); err != nil {
 		return err
 	}
-	f.Differs = w.StateDifference(ctx)
+	f.StateDifference = w.StateDifference(ctx)
 	return nil
 }

@@ -13,17 +13,17 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// outcome classifies the response to a purchase.
-type outcome int
+// purchaseOutcome classifies the response to a purchase.
+type purchaseOutcome int
 
 const (
-	sold       outcome = iota
-	soldOut            // refused because no units appear to be left
-	refused            // refused for another reason
-	noResponse         // the outcome is unknown: the unit may be sold
+	sold       purchaseOutcome = iota
+	soldOut                    // refused because no units appear to be left
+	refused                    // refused for another reason
+	noResponse                 // the outcome is unknown: the unit may be sold
 )
 
-func outcomeOf(err error) outcome {
+func outcomeOf(err error) purchaseOutcome {
 	p, responded := errors.AsType[*request.Problem](err)
 	switch {
 	case err == nil:
@@ -38,13 +38,13 @@ func outcomeOf(err error) outcome {
 
 // strategy is one way to implement a sale.
 type strategy struct {
-	name string
-	fill func(ctx context.Context, w *experiment.World, units int) error
-	buy  func(at *client.Client, buyer int) outcome
+	name         string
+	addInventory func(ctx context.Context, w *experiment.World, units int) error
+	buy          func(at *client.Client, buyer int) purchaseOutcome
 }
 
-// writeAndSettle sends r to busyRegion and waits until all regions have applied it.
-func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request) error {
+// writeAndAwaitReplication sends r to busyRegion and waits until all regions have applied it.
+func writeAndAwaitReplication(ctx context.Context, w *experiment.World, r request.Request) error {
 	if _, err := w.Regions[busyRegion].Call(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 	}
@@ -52,13 +52,13 @@ func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request)
 	return err
 }
 
-func fromStock(key string) strategy {
+func stockStrategy(key string) strategy {
 	return strategy{
 		name: "stock",
-		fill: func(ctx context.Context, w *experiment.World, units int) error {
-			return writeAndSettle(ctx, w, request.AddStock(key, int64(units)))
+		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
+			return writeAndAwaitReplication(ctx, w, request.AddStock(key, int64(units)))
 		},
-		buy: func(at *client.Client, _ int) outcome {
+		buy: func(at *client.Client, _ int) purchaseOutcome {
 			_, err := at.Call(request.TakeStock(key, 1))
 			return outcomeOf(err)
 		},
@@ -77,15 +77,15 @@ func unitsLeft(w *experiment.World, key string) (most int64, err error) {
 	return most, nil
 }
 
-// fromCounter returns a strategy that decrements a counter, and increments it again if the result is negative. In a
+// counterStrategy returns a strategy that decrements a counter, and increments it again if the result is negative. In a
 // single database this would never oversell.
-func fromCounter(key string) strategy {
+func counterStrategy(key string) strategy {
 	return strategy{
 		name: "counter",
-		fill: func(ctx context.Context, w *experiment.World, units int) error {
-			return writeAndSettle(ctx, w, request.Add(key, int64(units)))
+		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
+			return writeAndAwaitReplication(ctx, w, request.Add(key, int64(units)))
 		},
-		buy: func(at *client.Client, _ int) outcome {
+		buy: func(at *client.Client, _ int) purchaseOutcome {
 			a, err := at.Call(request.Add(key, -1))
 			if err != nil || a.Value[0] != '-' {
 				return outcomeOf(err)
@@ -96,20 +96,20 @@ func fromCounter(key string) strategy {
 	}
 }
 
-// byHandles returns a strategy that represents each unit by a handle (unique name), which the buyer claims. Each buyer
+// handlePerUnitStrategy returns a strategy that represents each unit by a handle (unique name), which the buyer claims. Each buyer
 // is given an unclaimed name, so a sale costs one request; a real shop would have to search for a free name.
-func byHandles(prefix string) strategy {
+func handlePerUnitStrategy(prefix string) strategy {
 	var free chan string
 	return strategy{
 		name: "handles",
-		fill: func(ctx context.Context, w *experiment.World, units int) error {
+		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
 			free = make(chan string, units)
 			for unit := range units {
 				free <- prefix + ":" + strconv.Itoa(unit)
 			}
 			return w.AwaitHandleOwners(ctx, w.Topology.RegionNames()...)
 		},
-		buy: func(at *client.Client, buyer int) outcome {
+		buy: func(at *client.Client, buyer int) purchaseOutcome {
 			select {
 			case name := <-free:
 				_, err := at.Call(request.Claim(name, "buyer:"+strconv.Itoa(buyer)))

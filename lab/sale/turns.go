@@ -11,56 +11,56 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// turnDuration is how long the latency comparison sends counter increments before it switches to stock purchases, and
+// alternationInterval is how long the latency comparison sends counter increments before it switches to stock purchases, and
 // vice versa.
-const turnDuration = 2 * time.Second
+const alternationInterval = 2 * time.Second
 
 // latencyComparison compares the latency of counter increments with that of stock purchases that a region can serve
 // from its own units. The two are measured in alternating periods.
 type latencyComparison struct {
-	Increments []tally `json:"increments"`
-	Takes      []tally `json:"takes"`
-	Waited     uint64  `json:"waited"` // purchases that had to wait for units from another region; expected to be 0
+	CounterIncrements []purchaseStats `json:"increments"`
+	StockPurchases    []purchaseStats `json:"takes"`
+	CrossRegionWaits  uint64          `json:"waited"` // purchases that had to wait for units from another region; expected to be 0
 }
 
 // measure sends counter increments and stock purchases in alternating periods, each kind to a single key at the given
 // rate. The kind that goes first alternates too.
 func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, rate float64) (err error) {
 	w.Logf("timing takes and increments by turns")
-	ways := []strategy{{buy: increment}, fromStock("turns")}
-	if err := ways[1].fill(ctx, w, math.MaxInt32); err != nil {
+	ways := []strategy{{buy: incrementCounter}, stockStrategy("turns")}
+	if err := ways[1].addInventory(ctx, w, math.MaxInt32); err != nil {
 		return err
 	}
 	for i := -2; i < 2*w.Int("turns"); i++ { // the first turn of each kind is a warm-up that opens connections
-		kind, c := (i+i>>1)&1, &buyerLoad{begun: time.Now()}
-		c.run(ctx, w, ways[kind], rate, int(rate*turnDuration.Seconds()))
+		kind, c := (i+i>>1)&1, &buyerLoad{startedAt: time.Now()}
+		c.run(ctx, w, ways[kind], rate, int(rate*alternationInterval.Seconds()))
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		if of := []*[]tally{&t.Increments, &t.Takes}[kind]; i >= 0 {
-			*of = append(*of, summarize(c.purchases, math.MaxInt32, everyone))
+		if of := []*[]purchaseStats{&t.CounterIncrements, &t.StockPurchases}[kind]; i >= 0 {
+			*of = append(*of, summarize(c.purchases, math.MaxInt32, anyPurchase))
 		}
 	}
-	t.Waited, err = countWaitedTakes(w)
+	t.CrossRegionWaits, err = countCrossRegionWaits(w)
 	return err
 }
 
-func increment(at *client.Client, _ int) outcome {
+func incrementCounter(at *client.Client, _ int) purchaseOutcome {
 	_, err := at.Call(request.Add("turns", 1))
 	return outcomeOf(err)
 }
 
-func p50(turns []tally) trend.Summary {
-	return trend.SummariseBy(turns, func(t tally) float64 { return t.Latency.Median })
+func summarizeP50(turns []purchaseStats) trend.Summary {
+	return trend.SummariseBy(turns, func(t purchaseStats) float64 { return t.Latency.Median })
 }
 
-func p99(turns []tally) trend.Summary {
-	return trend.SummariseBy(turns, func(t tally) float64 { return t.Latency.P99 })
+func summarizeP99(turns []purchaseStats) trend.Summary {
+	return trend.SummariseBy(turns, func(t purchaseStats) float64 { return t.Latency.P99 })
 }
 
-// acknowledged returns how many writes were acknowledged and how many were not, summed over the given measurement
+// countAcknowledged returns how many writes were acknowledged and how many were not, summed over the given measurement
 // periods.
-func acknowledged(turns []tally) (yes, no int) {
+func countAcknowledged(turns []purchaseStats) (yes, no int) {
 	for _, t := range turns {
 		yes, no = yes+t.Sold, no+t.Buyers-t.Sold
 	}
