@@ -12,52 +12,52 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// curve is a series of measurements in which one parameter varies while all others are fixed.
-type curve struct {
+// parameterSweep is a series of measurements in which one parameter varies while all others are fixed.
+type parameterSweep struct {
 	name, title string
 	axis        report.Axis
-	settings    []setting
+	settings    []sweepSetting
 }
 
-// setting is the configuration for one value of the varied parameter.
-type setting struct {
-	x     float64
-	world *topology.Topology
-	rows  int // rows to write before measuring
-	load  load.Load
+// sweepSetting is the configuration for one value of the varied parameter.
+type sweepSetting struct {
+	parameterValue float64
+	world          *topology.Topology
+	preloadedRows  int // rows to write before measuring
+	load           load.Load
 }
 
-func curves(world *topology.Topology, load load.Load, rates []float64, rows, values []int) []curve {
-	at := func(x float64) setting { return setting{x: x, world: world, load: load} }
-	rate := curve{name: "rate", title: "the rate that is offered", axis: report.Axis{Label: "writes/s offered"}}
+func parameterSweeps(world *topology.Topology, load load.Load, rates []float64, rows, values []int) []parameterSweep {
+	at := func(x float64) sweepSetting { return sweepSetting{parameterValue: x, world: world, load: load} }
+	rate := parameterSweep{name: "rate", title: "the rate that is offered", axis: report.Axis{Label: "writes/s offered"}}
 	for _, n := range rates {
 		s := at(n)
 		s.load.Rate = n
 		rate.settings = append(rate.settings, s)
 	}
-	regions := curve{name: "regions", title: "the number of regions", axis: report.Axis{Label: "regions"}}
+	regions := parameterSweep{name: "regions", title: "the number of regions", axis: report.Axis{Label: "regions"}}
 	for n := 1; n <= len(world.Regions); n++ {
 		s := at(float64(n))
-		s.world = firstRegions(world, n)
+		s.world = withFirstRegions(world, n)
 		regions.settings = append(regions.settings, s)
 	}
-	present := curve{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", LogScale: true}}
+	present := parameterSweep{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", LogScale: true}}
 	for _, n := range rows {
 		s := at(float64(n))
-		s.rows, s.load.KeyCount = n, n
+		s.preloadedRows, s.load.KeyCount = n, n
 		present.settings = append(present.settings, s)
 	}
-	size := curve{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", LogScale: true}}
+	size := parameterSweep{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", LogScale: true}}
 	for _, n := range values {
 		s := at(float64(n))
 		s.load.ValueBytes = n
 		size.settings = append(size.settings, s)
 	}
-	return []curve{rate, regions, present, size}
+	return []parameterSweep{rate, regions, present, size}
 }
 
-// selectCurves returns the named parameter sweeps, or all if names is empty.
-func selectCurves(all []curve, names []string) ([]curve, error) {
+// selectSweeps returns the named parameter sweeps, or all if names is empty.
+func selectSweeps(all []parameterSweep, names []string) ([]parameterSweep, error) {
 	var known []string
 	for _, c := range all {
 		known = append(known, c.name)
@@ -67,12 +67,12 @@ func selectCurves(all []curve, names []string) ([]curve, error) {
 			return nil, fmt.Errorf("unknown curve %q: the curves are %s", name, strings.Join(known, ", "))
 		}
 	}
-	return slices.DeleteFunc(all, func(c curve) bool { return len(names) > 0 && !slices.Contains(names, c.name) }), nil
+	return slices.DeleteFunc(all, func(c parameterSweep) bool { return len(names) > 0 && !slices.Contains(names, c.name) }), nil
 }
 
-// firstRegions returns a copy of the topology with only its first n regions. The shards of handles (unique names) are
+// withFirstRegions returns a copy of the topology with only its first n regions. The shards of handles (unique names) are
 // divided evenly among those regions.
-func firstRegions(world *topology.Topology, n int) *topology.Topology {
+func withFirstRegions(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]
 	names := w.RegionNames()

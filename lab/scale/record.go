@@ -10,21 +10,21 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func buildRecord(c curve, points []*point, steady float64) *report.Record {
+func buildRecord(c parameterSweep, points []*sweepPoint, steady float64) *report.Record {
 	r := &report.Record{
 		Name: "scale-" + c.name, Title: "Throughput and latency against " + c.title,
 		Description: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
 			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
-			"%.0f writes/s, or of the rate that changes.", len(points[0].Peak), points[0].Peak[0].Load.Duration, steady),
+			"%.0f writes/s, or of the rate that changes.", len(points[0].PeakRateTrials), points[0].PeakRateTrials[0].Load.Duration, steady),
 		Tables: []report.Table{resultsTable(c, points)}, Charts: charts(c, points), RawData: points,
 	}
 	var trials []*load.Trial
 	var differ []string
 	for _, p := range points {
-		r.AcknowledgedWrites += uint64(p.Rows)
-		trials = append(append(trials, p.Peak...), p.Steady...)
-		if p.Difference != "" {
-			differ = append(differ, fmt.Sprintf("%s %.0f: %s", c.axis.Label, p.X, p.Difference))
+		r.AcknowledgedWrites += uint64(p.PreloadedRows)
+		trials = append(append(trials, p.PeakRateTrials...), p.SteadyRateTrials...)
+		if p.StateDifference != "" {
+			differ = append(differ, fmt.Sprintf("%s %.0f: %s", c.axis.Label, p.ParameterValue, p.StateDifference))
 		}
 	}
 	load.AssertAllAcknowledged(r, trials...)
@@ -33,7 +33,7 @@ func buildRecord(c curve, points []*point, steady float64) *report.Record {
 	return r
 }
 
-func resultsTable(c curve, points []*point) report.Table {
+func resultsTable(c parameterSweep, points []*sweepPoint) report.Table {
 	t := report.Table{
 		Caption: "Medians of all rounds (and their spread).",
 		Header:  []string{c.axis.Label, "writes/s", "write p99 ms", "read p99 ms", "visible everywhere p50 ms", "drained in 2 s"},
@@ -45,28 +45,30 @@ func resultsTable(c curve, points []*point) report.Table {
 				drained++
 			}
 		}
-		t.Add(fmt.Sprintf("%.0f", p.X), trend.SummariseBy(p.Peak, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(latency, (*load.Trial).WriteP99).FormatRange("%.1f"),
+		t.Add(fmt.Sprintf("%.0f", p.ParameterValue), trend.SummariseBy(p.PeakRateTrials, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(latency, (*load.Trial).WriteP99).FormatRange("%.1f"),
 			trend.SummariseBy(latency, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(latency, (*load.Trial).WorstVisibilityLag).FormatRange("%.0f"), fmt.Sprintf("%d of %d", drained, len(latency)))
 	}
 	return t
 }
 
-func charts(c curve, points []*point) []report.Chart {
-	curve := func(name string, y func(*point) float64) report.Curve {
-		curve := report.CurveOf(name, points, func(p *point) (float64, float64) { return p.X, y(p) })
+func charts(c parameterSweep, points []*sweepPoint) []report.Chart {
+	curve := func(name string, y func(*sweepPoint) float64) report.Curve {
+		curve := report.CurveOf(name, points, func(p *sweepPoint) (float64, float64) { return p.ParameterValue, y(p) })
 		curve.ShowPoints = true
 		return curve
 	}
-	peak := func(p *point) trend.Summary { return trend.SummariseBy(p.Peak, (*load.Trial).Rate) }
+	peak := func(p *sweepPoint) trend.Summary { return trend.SummariseBy(p.PeakRateTrials, (*load.Trial).Rate) }
 	return []report.Chart{
 		{Title: "Throughput", X: c.axis, Y: report.Axis{Label: "writes/s, all regions"}, Curves: []report.Curve{
-			curve("median", func(p *point) float64 { return peak(p).Median }),
-			curve("lowest", func(p *point) float64 { return peak(p).Min }),
-			curve("highest", func(p *point) float64 { return peak(p).Max }),
+			curve("median", func(p *sweepPoint) float64 { return peak(p).Median }),
+			curve("lowest", func(p *sweepPoint) float64 { return peak(p).Min }),
+			curve("highest", func(p *sweepPoint) float64 { return peak(p).Max }),
 		}},
 		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", LogScale: true}, Curves: []report.Curve{
-			curve("write", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).WriteP99).Median }),
-			curve("read", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).ReadP99).Median }),
+			curve("write", func(p *sweepPoint) float64 {
+				return trend.SummariseBy(p.latencyTrials(), (*load.Trial).WriteP99).Median
+			}),
+			curve("read", func(p *sweepPoint) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).ReadP99).Median }),
 		}},
 	}
 }

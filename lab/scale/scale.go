@@ -63,7 +63,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	chosen, err := selectCurves(curves(l.BaseTopology(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
+	chosen, err := selectSweeps(parameterSweeps(l.BaseTopology(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
 	if err != nil {
 		return err
 	}
@@ -72,16 +72,16 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	var broken []error
 	for _, c := range chosen {
-		var points []*point
+		var points []*sweepPoint
 		for _, at := range c.settings {
-			l.Logf("%s: %.0f", c.axis.Label, at.x)
+			l.Logf("%s: %.0f", c.axis.Label, at.parameterValue)
 			err := l.WithWorld(ctx, at.world, func(w *experiment.World) error {
 				p, err := measure(ctx, w, at)
 				points = append(points, p)
 				return err
 			})
 			if err != nil {
-				return fmt.Errorf("%s %.0f: %w", c.axis.Label, at.x, err)
+				return fmt.Errorf("%s %.0f: %w", c.axis.Label, at.parameterValue, err)
 			}
 		}
 		broken = append(broken, l.SaveRecord(buildRecord(c, points, l.Float("steady"))))
@@ -89,19 +89,19 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return errors.Join(broken...)
 }
 
-// point holds the measurements for one value of the varied parameter.
-type point struct {
-	X          float64       `json:"x"`
-	Rows       int           `json:"rows"` // rows written before measuring
-	Peak       []*load.Trial `json:"peak"` // throughput trials; their rate is unlimited, unless the rate is the varied parameter
-	Steady     []*load.Trial `json:"steady"`
-	Difference string        `json:"difference,omitempty"`
+// sweepPoint holds the measurements for one value of the varied parameter.
+type sweepPoint struct {
+	ParameterValue   float64       `json:"x"`
+	PreloadedRows    int           `json:"rows"` // rows written before measuring
+	PeakRateTrials   []*load.Trial `json:"peak"` // throughput trials; their rate is unlimited, unless the rate is the varied parameter
+	SteadyRateTrials []*load.Trial `json:"steady"`
+	StateDifference  string        `json:"difference,omitempty"`
 }
 
-func measure(ctx context.Context, w *experiment.World, at setting) (*point, error) {
-	p := &point{X: at.x, Rows: at.rows}
-	if err := populate(ctx, w, at.rows); err != nil {
-		return p, fmt.Errorf("write %d rows: %w", at.rows, err)
+func measure(ctx context.Context, w *experiment.World, at sweepSetting) (*sweepPoint, error) {
+	p := &sweepPoint{ParameterValue: at.parameterValue, PreloadedRows: at.preloadedRows}
+	if err := populate(ctx, w, at.preloadedRows); err != nil {
+		return p, fmt.Errorf("write %d rows: %w", at.preloadedRows, err)
 	}
 	try := func(rate float64) (*load.Trial, error) {
 		t, err := at.load.WithRate(rate, w.Duration("duration")).RunTrial(ctx, w)
@@ -115,7 +115,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 		if err != nil {
 			return p, err
 		}
-		p.Peak = append(p.Peak, peak)
+		p.PeakRateTrials = append(p.PeakRateTrials, peak)
 		if at.load.Rate > 0 {
 			continue
 		}
@@ -123,17 +123,17 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 		if err != nil {
 			return p, err
 		}
-		p.Steady = append(p.Steady, steady)
+		p.SteadyRateTrials = append(p.SteadyRateTrials, steady)
 	}
-	p.Difference = w.StateDifference(ctx)
+	p.StateDifference = w.StateDifference(ctx)
 	return p, nil
 }
 
 // latencyTrials returns the trials whose latency is reported: the steady-rate trials if there are any, and otherwise
 // the throughput trials.
-func (p *point) latencyTrials() []*load.Trial {
-	if len(p.Steady) == 0 {
-		return p.Peak
+func (p *sweepPoint) latencyTrials() []*load.Trial {
+	if len(p.SteadyRateTrials) == 0 {
+		return p.PeakRateTrials
 	}
-	return p.Steady
+	return p.SteadyRateTrials
 }

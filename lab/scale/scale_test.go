@@ -21,7 +21,7 @@ func TestFirst_IsAWorld(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := 1; n <= len(world.Regions); n++ {
-		w := firstRegions(world, n)
+		w := withFirstRegions(world, n)
 		if err := w.Validate(); err != nil {
 			t.Errorf("%d regions: %v", n, err)
 		}
@@ -65,14 +65,14 @@ func TestPut(t *testing.T) {
 
 // Along a curve one thing changes.
 func TestCurves(t *testing.T) {
-	all := curves(&topology.Topology{Regions: make([]topology.Region, 1)}, load.Load{Seed: 7}, []float64{5, 50}, []int{10, 1000}, []int{20, 2000})
+	all := parameterSweeps(&topology.Topology{Regions: make([]topology.Region, 1)}, load.Load{Seed: 7}, []float64{5, 50}, []int{10, 1000}, []int{20, 2000})
 	for i, want := range []load.Load{{Seed: 7, Rate: 50}, {Seed: 7}, {Seed: 7, KeyCount: 1000}, {Seed: 7, ValueBytes: 2000}} {
 		last := all[i].settings[len(all[i].settings)-1]
-		if last.load != want || last.rows != want.KeyCount {
+		if last.load != want || last.preloadedRows != want.KeyCount {
 			t.Errorf("%s: got %+v, want %+v", all[i].name, last, want)
 		}
 	}
-	if chosen, err := selectCurves(all, []string{"rows"}); err != nil || len(chosen) != 1 || chosen[0].name != "rows" {
+	if chosen, err := selectSweeps(all, []string{"rows"}); err != nil || len(chosen) != 1 || chosen[0].name != "rows" {
 		t.Errorf("got %v, %v", chosen, err)
 	}
 }
@@ -81,15 +81,15 @@ func TestRecord(t *testing.T) {
 	trial := func(rate float64) *load.Trial {
 		return &load.Trial{AchievedRate: rate, Writes: 10, DrainTime: time.Second}
 	}
-	points := []*point{
-		{X: 10, Rows: 10, Peak: []*load.Trial{trial(900)}, Steady: []*load.Trial{trial(100)}},
-		{X: 1000, Rows: 1000, Peak: []*load.Trial{trial(800)}, Steady: []*load.Trial{trial(100)}},
+	points := []*sweepPoint{
+		{ParameterValue: 10, PreloadedRows: 10, PeakRateTrials: []*load.Trial{trial(900)}, SteadyRateTrials: []*load.Trial{trial(100)}},
+		{ParameterValue: 1000, PreloadedRows: 1000, PeakRateTrials: []*load.Trial{trial(800)}, SteadyRateTrials: []*load.Trial{trial(100)}},
 	}
-	r := buildRecord(curve{name: "rows"}, points, 100)
+	r := buildRecord(parameterSweep{name: "rows"}, points, 100)
 	reporttest.WantBroken(t, r)
 	if r.AcknowledgedWrites != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
 		t.Errorf("got %s, %d writes and %+v", r.Name, r.AcknowledgedWrites, r.Charts[0].Curves[0])
 	}
-	points[1].Steady[0].Failed, points[0].Difference = 1, "they differ"
-	reporttest.WantBroken(t, buildRecord(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
+	points[1].SteadyRateTrials[0].Failed, points[0].StateDifference = 1, "they differ"
+	reporttest.WantBroken(t, buildRecord(parameterSweep{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
 }
