@@ -26,7 +26,7 @@ const markersPerPerson = 20
 
 // People writes and tracks the test persons of one world. It is safe for concurrent use.
 type People struct {
-	markerPrefix       search.Token
+	markerPrefix       search.MarkerPrefix
 	items              []dataItem
 	acknowledgedWrites atomic.Uint64 // the number of acknowledged writes
 
@@ -36,7 +36,7 @@ type People struct {
 
 // New returns a set of test persons whose unique marker strings derive from the random seed. It writes no data yet.
 func New(seed uint64) *People {
-	return &People{markerPrefix: search.NewToken(seed), items: dataItems(), acknowledgedMarkers: search.MarkerSet{}}
+	return &People{markerPrefix: search.NewMarkerPrefix(seed), items: dataItems(), acknowledgedMarkers: search.MarkerSet{}}
 }
 
 // dataItem is one kind of personal data, such as a profile or a tag.

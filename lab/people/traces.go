@@ -87,7 +87,7 @@ func (p *People) searchPeerEndpoints(w *experiment.World, region string, in map[
 	if len(peers) == 0 {
 		return nil
 	}
-	return errors.Join(p.markerPrefix.SearchLogs(w.Regions[region], in[InServedLog]), p.markerPrefix.SearchPages(w.Regions[region], in[InServedSnapshot], "/snapshot?for="+peers[0]))
+	return errors.Join(p.markerPrefix.SearchLogs(w.Regions[region], in[InServedLog]), p.markerPrefix.SearchHTTPResponses(w.Regions[region], in[InServedSnapshot], "/snapshot?for="+peers[0]))
 }
 
 // ForPersons returns the subset of the found marker strings that belong to the given persons.

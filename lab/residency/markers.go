@@ -31,7 +31,7 @@ const (
 
 // markerRegistry numbers and remembers all markers (unique searchable strings) that were sent in requests.
 type markerRegistry struct {
-	search.Token
+	search.MarkerPrefix
 
 	mu   sync.Mutex
 	sent []Marker

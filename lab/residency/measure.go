@@ -16,7 +16,7 @@ import (
 // measure runs all fault stages, and then a self-test of the leak search. The argument broken is the path of the
 // deliberately leaking region binary for that self-test.
 func (f *Results) measure(ctx context.Context, w *experiment.World, broken string) error {
-	m := &markerRegistry{Token: search.NewToken(w.Seed())}
+	m := &markerRegistry{MarkerPrefix: search.NewMarkerPrefix(w.Seed())}
 	tap, err := startTap(ctx, w.Topology, m)
 	if err != nil {
 		return err

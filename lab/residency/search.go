@@ -49,7 +49,7 @@ func (s *searcher) searchAll(ctx context.Context) error {
 			s.searchDatabase(ctx, r.Name),
 			s.markers.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.markersFoundIn(r.Name, inStreamFiles)),
 			s.markers.SearchProcessLogs(s.StateDir(), r.Name, s.markersFoundIn(r.Name, inProcessLogs)),
-			s.markers.SearchPages(s.Regions[r.Name], s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
+			s.markers.SearchHTTPResponses(s.Regions[r.Name], s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)
 		}
@@ -57,7 +57,7 @@ func (s *searcher) searchAll(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = s.markers.SearchPages(router, s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/router/status")
+		err = s.markers.SearchHTTPResponses(router, s.markersFoundIn(r.Name, inStatusPages), "/metrics", "/router/status")
 		router.Close()
 		if err != nil {
 			return fmt.Errorf("search the router of %s: %w", r.Name, err)

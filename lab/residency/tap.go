@@ -116,5 +116,5 @@ func (t *trafficTap) markersByLink() map[string]map[int]bool {
 func (t *trafficTap) scanForMarkers(link string, text []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.markers.Find(text, t.foundMarkers[link])
+	t.markers.FindMarkers(text, t.foundMarkers[link])
 }

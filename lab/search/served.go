@@ -13,20 +13,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SearchPages sends a GET request for each path, and adds the marker strings in the responses to the set found.
-func (t Token) SearchPages(c *client.Client, found MarkerSet, paths ...string) error {
+// SearchHTTPResponses sends a GET request for each path, and adds the marker strings in the responses to the set found.
+func (t MarkerPrefix) SearchHTTPResponses(c *client.Client, found MarkerSet, paths ...string) error {
 	for _, path := range paths {
 		body, err := getPage(c, path)
 		if err != nil {
 			return err
 		}
-		t.Find(body, found)
+		t.FindMarkers(body, found)
 	}
 	return nil
 }
 
-// errGone indicates that the requested log entries have been trimmed.
-var errGone = errors.New("gone (410)")
+// errLogTrimmed indicates that the requested log entries have been trimmed.
+var errLogTrimmed = errors.New("gone (410)")
 
 func getPage(c *client.Client, path string) ([]byte, error) {
 	var body bytes.Buffer
@@ -35,7 +35,7 @@ func getPage(c *client.Client, path string) ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case response.Status == http.StatusGone:
-		return nil, fmt.Errorf("GET %s is %w", path, errGone)
+		return nil, fmt.Errorf("GET %s is %w", path, errLogTrimmed)
 	case response.Status != http.StatusOK:
 		return nil, fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, body.Bytes())
 	}
@@ -44,7 +44,7 @@ func getPage(c *client.Client, path string) ([]byte, error) {
 
 // SearchLogs looks for marker strings in all log entries that a region serves at /log, including those replicated from
 // other regions.
-func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
+func (t MarkerPrefix) SearchLogs(c *client.Client, found MarkerSet) error {
 	var status region.Status
 	if err := c.Get("/status", &status); err != nil {
 		return err
@@ -58,12 +58,12 @@ func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
 
 // searchLogRange looks for marker strings in the log entries with sequence numbers in [from, last]. If the log has been
 // trimmed, it finds the first retained entry by bisection.
-func (t Token) searchLogRange(c *client.Client, log crdt.Origin, from, last uint64, found MarkerSet) error {
+func (t MarkerPrefix) searchLogRange(c *client.Client, log crdt.Origin, from, last uint64, found MarkerSet) error {
 	for from <= last {
 		n, err := t.searchLogPage(c, log, from, found)
-		if errors.Is(err, errGone) {
+		if errors.Is(err, errLogTrimmed) {
 			middle := from + (last-from+1)/2
-			if n, err = t.searchLogPage(c, log, middle, found); errors.Is(err, errGone) {
+			if n, err = t.searchLogPage(c, log, middle, found); errors.Is(err, errLogTrimmed) {
 				from = middle + 1
 				continue
 			}
@@ -81,12 +81,12 @@ func (t Token) searchLogRange(c *client.Client, log crdt.Origin, from, last uint
 }
 
 // searchLogPage searches one page of a log, and returns the number of entries in the page.
-func (t Token) searchLogPage(c *client.Client, log crdt.Origin, from uint64, found MarkerSet) (n uint64, err error) {
+func (t MarkerPrefix) searchLogPage(c *client.Client, log crdt.Origin, from uint64, found MarkerSet) (n uint64, err error) {
 	body, err := getPage(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
 	if err != nil {
 		return 0, err
 	}
-	t.Find(body, found)
+	t.FindMarkers(body, found)
 	for frames := bufio.NewReader(bytes.NewReader(body)); ; n++ {
 		if _, err := region.ReadFrame(frames); errors.Is(err, io.EOF) {
 			return n, nil

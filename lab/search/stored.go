@@ -13,14 +13,14 @@ import (
 
 // SearchTables looks for marker strings in all rows of db, in the text form that pg_dump would write. The callback in
 // returns the set that collects the matches of each table.
-func (t Token) SearchTables(ctx context.Context, db *sql.DB, in func(table string) MarkerSet) error {
+func (t MarkerPrefix) SearchTables(ctx context.Context, db *sql.DB, in func(table string) MarkerSet) error {
 	names, err := queryStrings(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
 		where relkind in ('r', 'm') and nspname !~ '^(pg_|information_schema)'`)
 	if err != nil {
 		return fmt.Errorf("list the tables: %w", err)
 	}
 	for _, table := range names {
-		texts, err := queryStrings(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.pattern())
+		texts, err := queryStrings(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.markerRegexp())
 		if err != nil && !isDropped(ctx, db, table) {
 			return fmt.Errorf("search the table %s: %w", table, err)
 		}
@@ -54,7 +54,7 @@ func queryStrings(ctx context.Context, db *sql.DB, query string, args ...any) (v
 
 // SearchProcessLogs looks for marker strings in the log files of a region's processes. The argument state is the local
 // cluster's state directory.
-func (t Token) SearchProcessLogs(state, region string, found MarkerSet) error {
+func (t MarkerPrefix) SearchProcessLogs(state, region string, found MarkerSet) error {
 	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
 	for _, file := range files {
 		err = errors.Join(err, t.SearchFiles(file, found))
@@ -63,7 +63,7 @@ func (t Token) SearchProcessLogs(state, region string, found MarkerSet) error {
 }
 
 // SearchFiles searches all files under dir, ignoring files that are removed concurrently.
-func (t Token) SearchFiles(dir string, found MarkerSet) error {
+func (t MarkerPrefix) SearchFiles(dir string, found MarkerSet) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			err = t.searchFile(path, found)
@@ -75,12 +75,12 @@ func (t Token) SearchFiles(dir string, found MarkerSet) error {
 	})
 }
 
-func (t Token) searchFile(path string, found MarkerSet) error {
+func (t MarkerPrefix) searchFile(path string, found MarkerSet) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	_, err = io.Copy(io.Discard, t.ScanReader(f, func(text []byte) { t.Find(text, found) }))
+	_, err = io.Copy(io.Discard, t.ScanReader(f, func(text []byte) { t.FindMarkers(text, found) }))
 	return err
 }

@@ -8,9 +8,9 @@ import (
 	"strconv"
 )
 
-// Token is the random prefix of all markers of one run. A marker is a unique string that is embedded in test data, so
+// MarkerPrefix is the random prefix of all markers of one run. A marker is a unique string that is embedded in test data, so
 // that copies of the data can be found.
-type Token string
+type MarkerPrefix string
 
 // MarkerSet is a set of markers (unique searchable strings), identified by their numbers.
 type MarkerSet = map[int]bool
@@ -18,24 +18,26 @@ type MarkerSet = map[int]bool
 // markerDigits is the number of decimal digits that follow the random prefix in a marker string.
 const markerDigits = 5
 
-// NewToken derives a prefix of 12 lowercase characters from a random seed.
-func NewToken(seed uint64) Token {
+// NewMarkerPrefix derives a prefix of 12 lowercase characters from a random seed.
+func NewMarkerPrefix(seed uint64) MarkerPrefix {
 	r := rand.New(rand.NewPCG(seed, 0))
 	token := make([]byte, 12)
 	for i := range token {
 		token[i] = byte('a' + r.IntN(26))
 	}
-	return Token(token)
+	return MarkerPrefix(token)
 }
 
 // Marker returns the marker with the given number, which must be below 100,000.
-func (t Token) Marker(number int) string { return fmt.Sprintf("%s%0*d", t, markerDigits, number) }
+func (t MarkerPrefix) Marker(number int) string {
+	return fmt.Sprintf("%s%0*d", t, markerDigits, number)
+}
 
 // markerSize returns the length of a marker in bytes.
-func (t Token) markerSize() int { return len(t) + markerDigits }
+func (t MarkerPrefix) markerSize() int { return len(t) + markerDigits }
 
-// Find adds the number of each marker string that occurs in text to the set found.
-func (t Token) Find(text []byte, found MarkerSet) {
+// FindMarkers adds the number of each marker string that occurs in text to the set found.
+func (t MarkerPrefix) FindMarkers(text []byte, found MarkerSet) {
 	for {
 		i := bytes.Index(text, []byte(t))
 		if i < 0 || len(text) < i+t.markerSize() {
@@ -48,16 +50,16 @@ func (t Token) Find(text []byte, found MarkerSet) {
 	}
 }
 
-// pattern returns a regular expression that matches a marker in the text form of a Postgres row, where bytea appears in
+// markerRegexp returns a regular expression that matches a marker in the text form of a Postgres row, where bytea appears in
 // hexadecimal.
-func (t Token) pattern() string {
+func (t MarkerPrefix) markerRegexp() string {
 	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, markerDigits, hex.EncodeToString([]byte(t)))
 }
 
 // addMatch adds the marker in text, a match of markerRegexp, to the set found. A hexadecimal match is decoded first.
-func (t Token) addMatch(text string, found MarkerSet) {
+func (t MarkerPrefix) addMatch(text string, found MarkerSet) {
 	if raw, err := hex.DecodeString(text); err == nil {
 		text = string(raw)
 	}
-	t.Find([]byte(text), found)
+	t.FindMarkers([]byte(text), found)
 }

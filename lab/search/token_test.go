@@ -11,14 +11,14 @@ import (
 
 // A marker is found in whatever parts a text comes, in binary columns as Postgres shows them, and not in half.
 func TestMarkers_AreFound(t *testing.T) {
-	token := NewToken(1)
+	token := NewMarkerPrefix(1)
 	first, second := token.Marker(0), token.Marker(1)
 	text := "a" + first + second + "b" + string(token) + "0000"
 	for name, from := range map[string]io.Reader{
 		"at once": strings.NewReader(text), "byte by byte": iotest.OneByteReader(strings.NewReader(text)), "in halves": iotest.HalfReader(strings.NewReader(text)),
 	} {
 		found := MarkerSet{}
-		r := token.ScanReader(from, func(text []byte) { token.Find(text, found) })
+		r := token.ScanReader(from, func(text []byte) { token.FindMarkers(text, found) })
 		if _, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, r, make([]byte, 20)); err != nil {
 			t.Fatal(err)
 		}
@@ -27,7 +27,7 @@ func TestMarkers_AreFound(t *testing.T) {
 		}
 	}
 	found := MarkerSet{}
-	for _, shown := range regexp.MustCompile(token.pattern()).FindAllString(`(\x00`+hex.EncodeToString([]byte(second))+`,"`+first+`")`, -1) {
+	for _, shown := range regexp.MustCompile(token.markerRegexp()).FindAllString(`(\x00`+hex.EncodeToString([]byte(second))+`,"`+first+`")`, -1) {
 		token.addMatch(shown, found)
 	}
 	if len(found) != 2 {
