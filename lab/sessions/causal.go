@@ -97,21 +97,21 @@ func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 	return all
 }
 
-// Finding holds the results of one run of the causality experiment. CausalWaitEnabled says whether regions delayed each
+// CausalityResults holds the results of one run of the causality experiment. CausalWaitEnabled says whether regions delayed each
 // write until they had applied its dependencies.
-type Finding struct {
-	CausalWait     bool          `json:"wait"`
-	Observations   []Observation `json:"pairs"`
-	SelfTestPassed bool          `json:"planted"` // whether the checks detected a deliberate effect without its cause, and a deliberately re-added tag
-	Removed        int           `json:"removed"`
-	Reordered      int           `json:"early"` // tag removals that the observer stored before the corresponding add
-	Resurrected    int           `json:"resurrected"`
-	Difference     string        `json:"difference"` // how the regions' final states differ; empty if they are equal
+type CausalityResults struct {
+	CausalWaitEnabled bool          `json:"wait"`
+	Observations      []Observation `json:"pairs"`
+	SelfTestPassed    bool          `json:"planted"` // whether the checks detected a deliberate effect without its cause, and a deliberately re-added tag
+	TagsRemoved       int           `json:"removed"`
+	RemovalsBeforeAdd int           `json:"early"` // tag removals that the observer stored before the corresponding add
+	TagsResurrected   int           `json:"resurrected"`
+	StateDifference   string        `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
 // measureCausality sends pairs of causally dependent writes, and checks the order in which a third region shows them.
 // It also checks that removed tags stay removed. Nothing else may load the cluster or change its latencies meanwhile.
-func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err error) {
+func measureCausality(ctx context.Context, w *experiment.World) (f *CausalityResults, err error) {
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
 	for pair, rtt := range rtts() {
@@ -120,10 +120,10 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err
 		}
 	}
 	p, n := regionClients{w.Regions[causeRegion], w.Regions[effectRegion], w.Regions[observerRegion]}, w.Int("pairs")
-	f = &Finding{CausalWait: !w.Topology.Guards.CausalWaitOff()}
-	f.Observations = runPaced(ctx, w, "pairs", n, func(i int) Observation { return p.runPair(ctx, pairAt(w.Seed(), i)) })
-	f.SelfTestPassed = p.detectsInversion(ctx, pairAt(w.Seed(), n))
-	removals := runPaced(ctx, w, "removals", max(1, n/10), func(i int) removal { return p.remove(ctx, removalAt(w.Seed(), i)) })
+	f = &CausalityResults{CausalWaitEnabled: !w.Topology.Guards.CausalWaitOff()}
+	f.Observations = runPaced(ctx, w, "pairs", n, func(i int) Observation { return p.runPair(ctx, generatePair(w.Seed(), i)) })
+	f.SelfTestPassed = p.detectsInversion(ctx, generatePair(w.Seed(), n))
+	removals := runPaced(ctx, w, "removals", max(1, n/10), func(i int) tagRemoval { return p.addThenRemoveTag(ctx, tagWriteToRemove(w.Seed(), i)) })
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -133,7 +133,7 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err
 	if err := f.countResurrections(p, removals); err != nil {
 		return nil, err
 	}
-	f.Difference = w.StateDifference(ctx)
+	f.StateDifference = w.StateDifference(ctx)
 	f.SelfTestPassed = f.SelfTestPassed && p.detectsResurrection(removals)
 	return f, ctx.Err()
 }
@@ -156,16 +156,16 @@ func runPaced[T any](ctx context.Context, w *experiment.World, what string, n in
 	return all[:begun]
 }
 
-// pair is two writes, of which the second causally depends on the first.
-type pair struct{ a, b item }
+// causalPair is two writes, of which the second causally depends on the first.
+type causalPair struct{ a, b numberedWrite }
 
-// pairAt returns the i-th pair of dependent writes. Their data classes are random, but determined by seed and i.
-func pairAt(seed uint64, i int) pair {
+// generatePair returns the i-th pair of dependent writes. Their data classes are random, but determined by seed and i.
+func generatePair(seed uint64, i int) causalPair {
 	r, classes := rand.New(rand.NewPCG(seed, uint64(i))), workload.MergeableClasses()
-	draw := func(which string) item {
-		return item{classes[r.IntN(len(classes))], fmt.Sprintf("causal-%d-%d-%s", seed, i, which), 1}
+	draw := func(which string) numberedWrite {
+		return numberedWrite{classes[r.IntN(len(classes))], fmt.Sprintf("causal-%d-%d-%s", seed, i, which), 1}
 	}
-	return pair{draw("a"), draw("b")}
+	return causalPair{draw("a"), draw("b")}
 }
 
 // Observation records the order in which a third region, the observer, showed a write A and a write B that depends on
@@ -184,21 +184,21 @@ type regionClients struct{ cause, effect, observer *client.Client }
 
 // runPair makes the pair's first write in the cause region. Once the effect region shows that write, it makes the
 // dependent write there. It returns the order in which the observer region shows the two.
-func (p regionClients) runPair(ctx context.Context, at pair) Observation {
+func (p regionClients) runPair(ctx context.Context, at causalPair) Observation {
 	sight := Observation{A: at.a.class, B: at.b.class}
-	if !at.a.put(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.put(p.effect) {
+	if !at.a.send(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.send(p.effect) {
 		return sight
 	}
-	p.observe(ctx, at, &sight)
+	p.observeOrder(ctx, at, &sight)
 	if begun := time.Now(); sight.Inverted && at.a.awaitVisible(ctx, p.observer) {
 		sight.Alone = time.Since(begun)
 	}
 	return sight
 }
 
-// observe waits until the observer region shows the pair's dependent write, and then checks whether it also shows the
+// observeOrder waits until the observer region shows the pair's dependent write, and then checks whether it also shows the
 // cause.
-func (p regionClients) observe(ctx context.Context, at pair, sight *Observation) {
+func (p regionClients) observeOrder(ctx context.Context, at causalPair, sight *Observation) {
 	acknowledgedAt := time.Now()
 	if !at.b.awaitVisible(ctx, p.observer) {
 		return
@@ -210,10 +210,10 @@ func (p regionClients) observe(ctx context.Context, at pair, sight *Observation)
 
 // detectsInversion is a self-test. It makes the pair's dependent write without its cause, and reports whether
 // observeOrder detects the violation.
-func (p regionClients) detectsInversion(ctx context.Context, at pair) bool {
+func (p regionClients) detectsInversion(ctx context.Context, at causalPair) bool {
 	var sight Observation
-	if at.b.put(p.effect) {
-		p.observe(ctx, at, &sight)
+	if at.b.send(p.effect) {
+		p.observeOrder(ctx, at, &sight)
 	}
 	return sight.Inverted
 }

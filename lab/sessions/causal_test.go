@@ -23,24 +23,24 @@ func sights(wait bool) (all []Observation) {
 }
 
 // flawless are findings of which every claim holds.
-func flawless() []*Finding {
-	var all []*Finding
+func flawless() []*CausalityResults {
+	var all []*CausalityResults
 	for _, wait := range []bool{true, false} {
-		all = append(all, &Finding{CausalWait: wait, Observations: sights(wait), SelfTestPassed: true, Removed: 10, Reordered: 9})
+		all = append(all, &CausalityResults{CausalWaitEnabled: wait, Observations: sights(wait), SelfTestPassed: true, TagsRemoved: 10, RemovalsBeforeAdd: 9})
 	}
 	return all
 }
 
 func TestCausal_Claims(t *testing.T) {
-	for want, spoil := range map[string]func(on, off *Finding){
-		"": func(_, _ *Finding) {},
-		"causal wait on: every pair comes through":                                                 func(on, _ *Finding) { on.Observations[0].Complete = false },
-		"causal wait on: no client sees an effect before its cause":                                func(on, _ *Finding) { on.Observations[0].Inverted = true },
-		"causal wait off: some clients see an effect before its cause":                             func(_, off *Finding) { off.Observations = sights(true) },
-		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":         func(on, _ *Finding) { on.SelfTestPassed = false },
-		"causal wait off: no removed tag reappears, even where the removal arrives before the add": func(_, off *Finding) { off.Resurrected = 1 },
-		"causal wait on: no removed tag reappears, even where the removal arrives before the add":  func(on, _ *Finding) { on.Reordered = 0 },
-		"causal wait off: all regions converge":                                                    func(_, off *Finding) { off.Difference = "eu differs" },
+	for want, spoil := range map[string]func(on, off *CausalityResults){
+		"": func(_, _ *CausalityResults) {},
+		"causal wait on: every pair comes through":                                                 func(on, _ *CausalityResults) { on.Observations[0].Complete = false },
+		"causal wait on: no client sees an effect before its cause":                                func(on, _ *CausalityResults) { on.Observations[0].Inverted = true },
+		"causal wait off: some clients see an effect before its cause":                             func(_, off *CausalityResults) { off.Observations = sights(true) },
+		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":         func(on, _ *CausalityResults) { on.SelfTestPassed = false },
+		"causal wait off: no removed tag reappears, even where the removal arrives before the add": func(_, off *CausalityResults) { off.TagsResurrected = 1 },
+		"causal wait on: no removed tag reappears, even where the removal arrives before the add":  func(on, _ *CausalityResults) { on.RemovalsBeforeAdd = 0 },
+		"causal wait off: all regions converge":                                                    func(_, off *CausalityResults) { off.StateDifference = "eu differs" },
 	} {
 		found := flawless()
 		spoil(found[0], found[1])
@@ -54,8 +54,8 @@ func TestCausal_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestCausal_Claims_OfNothingAreBroken(t *testing.T) {
-	on, off := &Finding{CausalWait: true, Difference: "?"}, &Finding{Difference: "?"}
-	reporttest.WantAllBroken(t, causalRecord([]*Finding{on, off}))
+	on, off := &CausalityResults{CausalWaitEnabled: true, StateDifference: "?"}, &CausalityResults{StateDifference: "?"}
+	reporttest.WantAllBroken(t, causalRecord([]*CausalityResults{on, off}))
 }
 
 func TestCausal_SumsUpByClasses(t *testing.T) {
@@ -86,7 +86,7 @@ func TestItem_In(t *testing.T) {
 		{workload.Text, `{"text":"21"}`, true},
 	} {
 		response, err := request.Request{}.ParseBody(200, []byte(test.body))
-		if got := (item{test.class, "k", 2}).reflectedIn(response); got != test.want || err != nil {
+		if got := (numberedWrite{test.class, "k", 2}).reflectedIn(response); got != test.want || err != nil {
 			t.Errorf("%s %s: got %t, %v", test.class, test.body, got, err)
 		}
 	}
@@ -97,8 +97,8 @@ func TestItem_In(t *testing.T) {
 func TestPairAt_FollowsFromTheSeed(t *testing.T) {
 	seen, combinations := map[string]bool{}, map[[2]workload.DataClass]bool{}
 	for i := range 500 {
-		p := pairAt(7, i)
-		if p != pairAt(7, i) {
+		p := generatePair(7, i)
+		if p != generatePair(7, i) {
 			t.Fatal("the same seed makes another pair")
 		}
 		if seen[p.a.key] || seen[p.b.key] || p.a.key == p.b.key {

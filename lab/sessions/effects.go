@@ -11,7 +11,7 @@ import (
 
 // causalRecord returns the result record of the causality experiment, which compares runs with causal ordering enabled
 // and disabled.
-func causalRecord(findings []*Finding) *report.Record {
+func causalRecord(findings []*CausalityResults) *report.Record {
 	r := &report.Record{
 		Title: "A cause and its effect, where the effect comes first",
 		Description: fmt.Sprintf("A is written in %s; a client in %s reads it, and then writes B; a client in %s reads B as soon as it is shown, and then A. "+
@@ -25,25 +25,25 @@ func causalRecord(findings []*Finding) *report.Record {
 	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
 	chart := report.Chart{Title: "From the acknowledgement of B until " + observerRegion + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
-		complete, inverted := f.count(workload.MergeableClasses(), workload.MergeableClasses())
-		behind, alone := f.times()
-		r.AcknowledgedWrites += uint64(2*complete + 2*f.Removed)
-		pairs.Add(report.OnOff(f.CausalWait), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
-			quantileCells(behind), quantileCells(alone), f.Removed, f.Reordered, f.Resurrected)
-		curve := report.Curve{Name: "causal wait " + report.OnOff(f.CausalWait)}
+		complete, inverted := f.countInversions(workload.MergeableClasses(), workload.MergeableClasses())
+		behind, alone := f.visibilityDelays()
+		r.AcknowledgedWrites += uint64(2*complete + 2*f.TagsRemoved)
+		pairs.Add(report.OnOff(f.CausalWaitEnabled), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
+			quantileCells(behind), quantileCells(alone), f.TagsRemoved, f.RemovalsBeforeAdd, f.TagsResurrected)
+		curve := report.Curve{Name: "causal wait " + report.OnOff(f.CausalWaitEnabled)}
 		for percent := 0; percent <= 100 && complete > 0; percent++ {
 			curve.Points = append(curve.Points, report.XY{X: float64(percent), Y: behind[min(percent*complete/100, complete-1)]})
 		}
 		chart.Curves = append(chart.Curves, curve)
-		f.claim(r.AssertionGroup("causal wait "+report.OnOff(f.CausalWait)+": "), complete, inverted)
+		f.addAssertions(r.AssertionGroup("causal wait "+report.OnOff(f.CausalWaitEnabled)+": "), complete, inverted)
 	}
 	r.Tables, r.Charts = []report.Table{pairs, inversionsByClass(findings)}, []report.Chart{chart}
 	return r
 }
 
-// count returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
+// countInversions returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
 // two arguments select the data classes of the cause and of the effect.
-func (f *Finding) count(a, b []workload.DataClass) (complete, inverted int) {
+func (f *CausalityResults) countInversions(a, b []workload.DataClass) (complete, inverted int) {
 	for _, s := range f.Observations {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
 			if complete++; s.Inverted {
@@ -54,9 +54,9 @@ func (f *Finding) count(a, b []workload.DataClass) (complete, inverted int) {
 	return complete, inverted
 }
 
-// times returns two lists of milliseconds. The first, which is sorted, holds the delay until each dependent write was
+// visibilityDelays returns two lists of milliseconds. The first, which is sorted, holds the delay until each dependent write was
 // visible. The second holds how long dependent writes were visible without their causes.
-func (f *Finding) times() (behind, alone []float64) {
+func (f *CausalityResults) visibilityDelays() (behind, alone []float64) {
 	for _, s := range f.Observations {
 		if s.Complete {
 			behind = append(behind, 1000*s.Behind.Seconds())
@@ -78,21 +78,21 @@ func quantileCells(ms []float64) []string {
 	return []string{fmt.Sprintf("%.0f", s.Median), fmt.Sprintf("%.0f", s.P99)}
 }
 
-func (f *Finding) claim(of report.AssertionGroup, complete, inverted int) {
+func (f *CausalityResults) addAssertions(of report.AssertionGroup, complete, inverted int) {
 	of.AssertTiming(complete == len(f.Observations) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Observations))
-	if f.CausalWait {
+	if f.CausalWaitEnabled {
 		of.InSummary().Assert(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
 	} else {
 		of.InSummary().Assert(inverted > 0, "some clients see an effect before its cause", "%d of %d", inverted, complete)
 	}
 	of.Assert(f.SelfTestPassed, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.SelfTestPassed)
-	of.InSummary().Assert(f.Resurrected == 0 && f.Reordered > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Reordered)
-	of.AssertConverged(f.Difference)
+	of.InSummary().Assert(f.TagsResurrected == 0 && f.RemovalsBeforeAdd > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.TagsResurrected, f.TagsRemoved, f.RemovalsBeforeAdd)
+	of.AssertConverged(f.StateDifference)
 }
 
 // inversionsByClass returns a table of how often an effect was visible before its cause, for each combination of the
 // two writes' data classes.
-func inversionsByClass(findings []*Finding) report.Table {
+func inversionsByClass(findings []*CausalityResults) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",
 		Header:  append([]string{"causal wait", "A"}, workload.ClassNames(workload.MergeableClasses())...),
@@ -100,9 +100,9 @@ func inversionsByClass(findings []*Finding) report.Table {
 	classes := workload.MergeableClasses()
 	for _, f := range findings {
 		for _, a := range classes {
-			row := []string{report.OnOff(f.CausalWait), a.String()}
+			row := []string{report.OnOff(f.CausalWaitEnabled), a.String()}
 			for _, b := range classes {
-				complete, inverted := f.count([]workload.DataClass{a}, []workload.DataClass{b})
+				complete, inverted := f.countInversions([]workload.DataClass{a}, []workload.DataClass{b})
 				row = append(row, fmt.Sprintf("%d of %d", inverted, complete))
 			}
 			t.Add(row)

@@ -21,38 +21,40 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// item is one write in a sequence of writes to a key. The writes are numbered from 1.
-type item struct {
-	class workload.DataClass
-	key   string
-	n     int
+// numberedWrite is one write in a sequence of writes to a key. The writes are numbered from 1.
+type numberedWrite struct {
+	class  workload.DataClass
+	key    string
+	number int
 }
 
-// mark returns the content of the n-th write to a key, by which a later read can recognise that write.
-func mark(n int) workload.WritePayload {
+// writeContent returns the content of the n-th write to a key, by which a later read can recognise that write.
+func writeContent(n int) workload.WritePayload {
 	return workload.WritePayload{UniqueValue: strconv.Itoa(n), PrefsField: "field", Increment: 1}
 }
 
-func (i item) write() request.Request {
-	_, write := i.class.BuildWrite(i.key, mark(i.n))
+func (i numberedWrite) writeRequest() request.Request {
+	_, write := i.class.BuildWrite(i.key, writeContent(i.number))
 	return write
 }
 
-func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
+func (i numberedWrite) readRequest() request.Request { return request.Read(i.class.String(), i.key) }
 
 // reflectedIn reports whether a read response shows exactly the result of this write and all earlier writes to the key.
-func (i item) reflectedIn(a request.Response) bool {
-	marks := make([]workload.WritePayload, i.n)
+func (i numberedWrite) reflectedIn(a request.Response) bool {
+	marks := make([]workload.WritePayload, i.number)
 	for n := range marks {
-		marks[n] = mark(n + 1)
+		marks[n] = writeContent(n + 1)
 	}
 	return i.class.MatchesWrites(a, marks...)
 }
 
 // visibleAt reports whether a read in the given region shows the write now.
-func (i item) visibleAt(at *client.Client) (bool, error) { return i.checkResponse(at.Call(i.read())) }
+func (i numberedWrite) visibleAt(at *client.Client) (bool, error) {
+	return i.checkResponse(at.Call(i.readRequest()))
+}
 
-func (i item) checkResponse(a request.Response, err error) (bool, error) {
+func (i numberedWrite) checkResponse(a request.Response, err error) (bool, error) {
 	if errors.Is(err, request.Reason("absent")) {
 		return false, nil
 	}
@@ -63,12 +65,12 @@ func (i item) checkResponse(a request.Response, err error) (bool, error) {
 const pollInterval, visibilityTimeout = 20 * time.Millisecond, 30 * time.Second
 
 // awaitVisible polls until a read in the given region shows the write. It returns false on timeout or error.
-func (i item) awaitVisible(ctx context.Context, at *client.Client) bool {
+func (i numberedWrite) awaitVisible(ctx context.Context, at *client.Client) bool {
 	return experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) { return i.visibleAt(at) }) == nil
 }
 
-// put sends the write and reports whether it was acknowledged.
-func (i item) put(at *client.Client) bool {
-	_, err := at.Call(i.write())
+// send sends the write and reports whether it was acknowledged.
+func (i numberedWrite) send(at *client.Client) bool {
+	_, err := at.Call(i.writeRequest())
 	return err == nil
 }

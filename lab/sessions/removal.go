@@ -12,26 +12,26 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// removal is a tag that causeRegion adds, and that effectRegion removes after seeing it.
-type removal struct {
-	item
-	acknowledged bool // both the add and the removal were acknowledged
-	reordered    bool // the observer stored the removal before the add
+// tagRemoval is a tag that causeRegion adds, and that effectRegion removes after seeing it.
+type tagRemoval struct {
+	numberedWrite
+	acknowledged     bool // both the add and the removal were acknowledged
+	arrivedBeforeAdd bool // the observer stored the removal before the add
 }
 
-func removalAt(seed uint64, i int) item {
-	return item{workload.Tags, fmt.Sprintf("causal-%d-gone-%d", seed, i), 1}
+func tagWriteToRemove(seed uint64, i int) numberedWrite {
+	return numberedWrite{workload.Tags, fmt.Sprintf("causal-%d-gone-%d", seed, i), 1}
 }
 
-func (p regionClients) remove(ctx context.Context, i item) removal {
-	r := removal{item: i}
-	added, err := p.cause.Call(i.write())
+func (p regionClients) addThenRemoveTag(ctx context.Context, i numberedWrite) tagRemoval {
+	r := tagRemoval{numberedWrite: i}
+	added, err := p.cause.Call(i.writeRequest())
 	if err != nil || !i.awaitVisible(ctx, p.effect) {
 		return r
 	}
-	removed, err := p.effect.Call(request.RemoveTag(i.key, mark(i.n).UniqueValue))
+	removed, err := p.effect.Call(request.RemoveTag(i.key, writeContent(i.number).UniqueValue))
 	if err == nil {
-		r.acknowledged, r.reordered = true, p.storesFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
+		r.acknowledged, r.arrivedBeforeAdd = true, p.observerStoresFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
 	}
 	return r
 }
@@ -43,9 +43,9 @@ func writePosition(a request.Response, region string) crdt.Vector {
 	return meter.FilterByRegion(v, region)
 }
 
-// storesFirst reports whether the observer region stores the first of two log positions before the second. It polls
+// observerStoresFirst reports whether the observer region stores the first of two log positions before the second. It polls
 // until the region has stored either.
-func (p regionClients) storesFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
+func (p regionClients) observerStoresFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
 		stored, err := meter.StoredVector(p.observer)
 		has, hasOther := stored.Covers(one), stored.Covers(other)
@@ -56,40 +56,40 @@ func (p regionClients) storesFirst(ctx context.Context, one, other crdt.Vector) 
 }
 
 // countResurrections counts the removed tags, and how many of them some region still shows.
-func (f *Finding) countResurrections(p regionClients, removals []removal) error {
+func (f *CausalityResults) countResurrections(p regionClients, removals []tagRemoval) error {
 	for _, r := range removals {
-		if r.reordered {
-			f.Reordered++
+		if r.arrivedBeforeAdd {
+			f.RemovalsBeforeAdd++
 		}
 		if !r.acknowledged {
 			continue
 		}
-		f.Removed++
-		back, err := p.anyShows(r.item)
+		f.TagsRemoved++
+		back, err := p.anyRegionShowsTag(r.numberedWrite)
 		if err != nil {
 			return err
 		}
 		if back {
-			f.Resurrected++
+			f.TagsResurrected++
 		}
 	}
 	return nil
 }
 
-func (p regionClients) anyShows(i item) (bool, error) {
+func (p regionClients) anyRegionShowsTag(i numberedWrite) (bool, error) {
 	for _, at := range []*client.Client{p.cause, p.effect, p.observer} {
-		if a, err := at.Call(i.read()); len(a.Tags) > 0 || err != nil {
+		if a, err := at.Call(i.readRequest()); len(a.Tags) > 0 || err != nil {
 			return err == nil, err
 		}
 	}
 	return false, nil
 }
 
-// detectsResurrection is a self-test. It adds a removed tag again, and reports whether anyShows finds the tag.
-func (p regionClients) detectsResurrection(removals []removal) bool {
+// detectsResurrection is a self-test. It adds a removed tag again, and reports whether anyRegionShowsTag finds the tag.
+func (p regionClients) detectsResurrection(removals []tagRemoval) bool {
 	for _, r := range removals {
-		if r.acknowledged && r.put(p.cause) {
-			back, err := p.anyShows(r.item)
+		if r.acknowledged && r.send(p.cause) {
+			back, err := p.anyRegionShowsTag(r.numberedWrite)
 			return err == nil && back
 		}
 	}

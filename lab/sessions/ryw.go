@@ -27,8 +27,8 @@ last ever miss their own write, or if the second never do: then the reads prove 
 
 For example: pangea exp ryw, or pangea exp ryw -short`
 
-// RYW returns the experiment that checks read-your-writes consistency.
-func RYW() experiment.Experiment {
+// ReadYourWrites returns the experiment that checks read-your-writes consistency.
+func ReadYourWrites() experiment.Experiment {
 	return experiment.Experiment{
 		Name:                 "ryw",
 		Usage:                "read one's own writes, pinned to a region and hopping between two",
@@ -40,7 +40,7 @@ func RYW() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				var counts []*ReadStats
-				for i, mode := range []Mode{SameRegion, OtherRegion, OtherRegionWithVector} {
+				for i, mode := range []ReadMode{SameRegion, OtherRegion, OtherRegionWithVector} {
 					c := &ReadStats{Mode: mode}
 					c.measure(ctx, w, fmt.Sprintf("ryw-%d-%d", w.Seed(), i))
 					counts = append(counts, c)
@@ -54,31 +54,31 @@ func RYW() experiment.Experiment {
 	}
 }
 
-// Mode selects the region from which a client reads, and whether the client sends a version vector.
-type Mode string
+// ReadMode selects the region from which a client reads, and whether the client sends a version vector.
+type ReadMode string
 
 // The ways in which a client reads back its own writes.
 const (
-	SameRegion            Mode = "pinned to its region"
-	OtherRegion           Mode = "reading from another region"
-	OtherRegionWithVector Mode = "reading from another region, with the vector of its write"
+	SameRegion            ReadMode = "pinned to its region"
+	OtherRegion           ReadMode = "reading from another region"
+	OtherRegionWithVector ReadMode = "reading from another region, with the vector of its write"
 )
 
 // ReadStats counts the outcomes of the reads in one mode.
 type ReadStats struct {
-	Mode         Mode   `json:"mode"`
-	Reads        int    `json:"reads"`
-	Stale        [4]int `json:"stale"`   // reads that missed the client's own write, for profile, counter, tags and prefs
-	NonMonotonic int    `json:"back"`    // reads that showed a lower counter than the client had read before
-	Refused      int    `json:"refused"` // reads refused with 503 because the region had not caught up
-	Failed       int    `json:"failed"`  // writes or reads that failed otherwise
+	Mode         ReadMode `json:"mode"`
+	Reads        int      `json:"reads"`
+	StaleByClass [4]int   `json:"stale"`   // reads that missed the client's own write, for profile, counter, tags and prefs
+	NonMonotonic int      `json:"back"`    // reads that showed a lower counter than the client had read before
+	Refused      int      `json:"refused"` // reads refused with 503 because the region had not caught up
+	Failed       int      `json:"failed"`  // writes or reads that failed otherwise
 
 	mu sync.Mutex
 }
 
-// stale returns the number of stale reads over all classes.
-func (c *ReadStats) stale() (sum int) {
-	for _, n := range c.Stale {
+// staleCount returns the number of stale reads over all classes.
+func (c *ReadStats) staleCount() (sum int) {
+	for _, n := range c.StaleByClass {
 		sum += n
 	}
 	return sum
@@ -111,47 +111,47 @@ func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys strin
 // failed, because the expected result of later reads is then unknown.
 func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.DefaultClasses()
-	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
-	written, err := home.Call(own.write())
+	own := numberedWrite{classes[i%len(classes)], key, i/len(classes) + 1}
+	written, err := home.Call(own.writeRequest())
 	if err != nil {
-		c.add(&c.Failed)
+		c.increment(&c.Failed)
 		return false
 	}
-	read := own.read()
+	read := own.readRequest()
 	if c.Mode == OtherRegionWithVector {
 		read.MinVector = written.Vector
 	}
 	response, err := at.Call(read)
 	if err == nil && own.class == workload.Counter {
-		c.noteCounter(response, highest)
+		c.checkCounterMonotonic(response, highest)
 	}
 	shown, err := own.checkResponse(response, err)
 	problem := (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &problem) && problem.Status == http.StatusServiceUnavailable:
-		c.add(&c.Refused)
+		c.increment(&c.Refused)
 	case err != nil:
-		c.add(&c.Failed)
+		c.increment(&c.Failed)
 	default:
-		c.add(&c.Reads)
+		c.increment(&c.Reads)
 		if !shown {
-			c.add(&c.Stale[i%len(classes)])
+			c.increment(&c.StaleByClass[i%len(classes)])
 		}
 	}
 	return true
 }
 
-// noteCounter counts a non-monotonic read if the response shows a lower counter value than the client has read before.
+// checkCounterMonotonic counts a non-monotonic read if the response shows a lower counter value than the client has read before.
 // It updates *highest.
-func (c *ReadStats) noteCounter(a request.Response, highest *int64) {
+func (c *ReadStats) checkCounterMonotonic(a request.Response, highest *int64) {
 	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // an unparsable value counts as 0
 	if n < *highest {
-		c.add(&c.NonMonotonic)
+		c.increment(&c.NonMonotonic)
 	}
 	*highest = max(*highest, n)
 }
 
-func (c *ReadStats) add(to *int) {
+func (c *ReadStats) increment(to *int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	*to++
@@ -168,23 +168,23 @@ func rywRecord(counts []*ReadStats) *report.Record {
 	t := report.Table{Header: []string{"client", "reads", "stale", "back", "refused", "failed"}}
 	for _, c := range counts {
 		r.AcknowledgedWrites += uint64(c.Reads + c.Refused)
-		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.NonMonotonic, c.Refused, c.Failed)
-		c.claim(r.AssertionGroup("").InSummary())
+		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.staleCount(), 100*float64(c.staleCount())/float64(max(c.Reads, 1))), c.NonMonotonic, c.Refused, c.Failed)
+		c.addAssertions(r.AssertionGroup("").InSummary())
 	}
 	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}
 	return r
 }
 
-func (c *ReadStats) claim(r report.AssertionGroup) {
+func (c *ReadStats) addAssertions(r report.AssertionGroup) {
 	found := func(n int) string { return fmt.Sprintf("%d of %d reads, %d failed", n, c.Reads, c.Failed) }
-	sound := c.stale() == 0 && c.Reads > 0 && c.Failed == 0
+	sound := c.staleCount() == 0 && c.Reads > 0 && c.Failed == 0
 	switch c.Mode {
 	case SameRegion:
-		r.Assert(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
+		r.Assert(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.staleCount()))
 	case OtherRegion:
-		r.AssertTiming(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
+		r.AssertTiming(!slices.Contains(c.StaleByClass[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.StaleByClass, c.Reads)
 	case OtherRegionWithVector:
-		r.Assert(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
+		r.Assert(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.staleCount()))
 		r.AssertTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
@@ -194,7 +194,7 @@ func rywChart(counts []*ReadStats) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {
 		curve := report.Curve{Name: string(n.Mode), ShowPoints: true}
-		for class, stale := range n.Stale {
+		for class, stale := range n.StaleByClass {
 			curve.Points = append(curve.Points, report.XY{X: float64(class + 1), Y: float64(stale)})
 		}
 		c.Curves = append(c.Curves, curve)

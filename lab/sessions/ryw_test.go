@@ -10,7 +10,7 @@ import (
 func sound() []*ReadStats {
 	return []*ReadStats{
 		{Mode: SameRegion, Reads: 400},
-		{Mode: OtherRegion, Reads: 400, Stale: [4]int{90, 91, 92, 93}},
+		{Mode: OtherRegion, Reads: 400, StaleByClass: [4]int{90, 91, 92, 93}},
 		{Mode: OtherRegionWithVector, Reads: 399, Refused: 1},
 	}
 }
@@ -28,12 +28,12 @@ func TestRYW_Claims(t *testing.T) {
 		mode  int
 		spoil func(*ReadStats)
 	}{
-		{pinned, 0, func(c *ReadStats) { c.Stale[3] = 1 }},
+		{pinned, 0, func(c *ReadStats) { c.StaleByClass[3] = 1 }},
 		{pinned, 0, func(c *ReadStats) { c.Failed = 1 }},
 		{pinned, 0, func(c *ReadStats) { c.Refused = 1 }},
 		{pinned, 0, func(c *ReadStats) { c.Reads = 0 }},
-		{hopping, 1, func(c *ReadStats) { c.Stale[2] = 0 }},
-		{vector, 2, func(c *ReadStats) { c.Stale[0] = 1 }},
+		{hopping, 1, func(c *ReadStats) { c.StaleByClass[2] = 0 }},
+		{vector, 2, func(c *ReadStats) { c.StaleByClass[0] = 1 }},
 		{vector, 2, func(c *ReadStats) { c.Failed = 1 }},
 		{refused, 2, func(c *ReadStats) { c.Refused = 4 }},
 	} {
