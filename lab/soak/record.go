@@ -32,13 +32,13 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 	if t.Load.Rate > 0 {
 		load.AssertRateAchieved(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")
 	}
-	claimLag(r, t)
-	claimMemory(r, t, memory)
+	assertLagBounded(r, t)
+	assertMemoryBounded(r, t, memory)
 	r.AssertionGroup("").AssertConverged(difference)
 	return r
 }
 
-func claimLag(r *report.Record, t *load.Trial) {
+func assertLagBounded(r *report.Record, t *load.Trial) {
 	lasts := r.AssertionGroup("").InSummary()
 	rising, slow := t.LinksWithRisingLag(), []string{}
 	for _, l := range t.Links {
@@ -60,7 +60,7 @@ func formatWorstLag(links []load.LinkStats) string {
 	return fmt.Sprintf("at most %s and %s ms", report.Milliseconds(p50), report.Milliseconds(p99))
 }
 
-func claimMemory(r *report.Record, t *load.Trial, bound float64) {
+func assertMemoryBounded(r *report.Record, t *load.Trial, bound float64) {
 	regions, most, rising := 0, 0.0, []string{}
 	for _, p := range t.Processes {
 		if !p.IsRegion() {
@@ -75,11 +75,11 @@ func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 	if t.Load.Duration >= warmUpDuration {
 		r.AssertTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", joinNames(rising, regions))
 	}
-	r.AssertTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
+	r.AssertTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", formatMegabytes(bound)), "%s", formatMegabytes(most))
 }
 
 func joinNames(found []string, of int) string {
 	return cmp.Or(strings.Join(found, ", "), fmt.Sprintf("none of %d", of))
 }
 
-func megabytes(n float64) string { return fmt.Sprintf("%.0f MB", n/1e6) }
+func formatMegabytes(n float64) string { return fmt.Sprintf("%.0f MB", n/1e6) }

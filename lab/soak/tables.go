@@ -29,7 +29,7 @@ func processesTable(t *load.Trial) report.Table {
 	}
 	for _, p := range t.Processes {
 		rss := p.RSS
-		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), megabytes(rss.Summary.Median), megabytes(rss.Summary.Max),
+		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), formatMegabytes(rss.Summary.Median), formatMegabytes(rss.Summary.Max),
 			fmt.Sprintf("%+.1f", rss.Line.Slope*rss.Line.Seconds/1e6))
 	}
 	return table
