@@ -161,7 +161,7 @@ func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, 
 		now.Join(had) // the region reports an empty vector until it has opened its database
 		missing := now.Missing(f.catchUpTarget)
 		f.CatchUpTime = time.Since(begun)
-		f.BacklogOverTime = append(f.BacklogOverTime, trend.Point{At: f.CatchUpTime.Seconds(), Value: float64(missing)})
+		f.BacklogOverTime = append(f.BacklogOverTime, trend.Point{AtSeconds: f.CatchUpTime.Seconds(), Value: float64(missing)})
 		return missing == 0, nil
 	})
 	if err != nil {
@@ -198,7 +198,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		}
 		stale.Add(row)
 		f.HistoryCheck.AddPropertyRows(&left, guard)
-		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
+		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value })
 		chart.Curves = append(chart.Curves, curve)
 		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
 		f.addAssertions(r.AssertionGroup("readiness guard " + guard + ": "))

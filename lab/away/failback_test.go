@@ -21,7 +21,7 @@ func returns() []*FailbackResult {
 	whole := func(guard bool) *FailbackResult {
 		return &FailbackResult{
 			ReadinessGuardOn: guard, EntriesBeforeKill: 30, WritesDuringOutage: measure.LatencyRow{Count: 100, SuccessCount: 100}, HistoryCheck: flawless(),
-			BacklogEntries: 900, CatchUpTime: 2 * time.Second, BacklogOverTime: []trend.Point{{At: 1, Value: 900}, {At: 2}},
+			BacklogEntries: 900, CatchUpTime: 2 * time.Second, BacklogOverTime: []trend.Point{{AtSeconds: 1, Value: 900}, {AtSeconds: 2}},
 			Reads: RecoveryReadStats{TimeToFirstRead: time.Second, DuringCatchUp: ReadCounts{Served: 8, Refused: 10, NoResponse: 5}, AfterCatchUp: ReadCounts{Served: 50}},
 		}
 	}

@@ -85,11 +85,11 @@ func TestRun_RefusesAFigureOfTwoLinks(t *testing.T) {
 }
 
 func TestRound_Speeds(t *testing.T) {
-	r := &roundResult{BacklogEvents: 1000, BacklogOverTime: []trend.Point{{At: 0, Value: 1000}, {At: 1, Value: 1000}, {At: 2, Value: 1000}, {At: 3, Value: 900}, {At: 7, Value: 0}}}
+	r := &roundResult{BacklogEvents: 1000, BacklogOverTime: []trend.Point{{AtSeconds: 0, Value: 1000}, {AtSeconds: 1, Value: 1000}, {AtSeconds: 2, Value: 1000}, {AtSeconds: 3, Value: 900}, {AtSeconds: 7, Value: 0}}}
 	if r.secondsBeforeProgress() != 2 || r.catchUpSeconds() != 7 || r.overallRate() != 1000./7 || r.transferRate() != 200 {
 		t.Errorf("idle %v, took %v, %v and %v events/s", r.secondsBeforeProgress(), r.catchUpSeconds(), r.overallRate(), r.transferRate())
 	}
-	r.BacklogOverTime = []trend.Point{{At: 0, Value: 1000}, {At: 0.5, Value: 0}}
+	r.BacklogOverTime = []trend.Point{{AtSeconds: 0, Value: 1000}, {AtSeconds: 0.5, Value: 0}}
 	if r.secondsBeforeProgress() != 0 || r.overallRate() != 2000 || r.transferRate() != 2000 {
 		t.Errorf("at once: idle %v, %v and %v events/s", r.secondsBeforeProgress(), r.overallRate(), r.transferRate())
 	}
@@ -101,7 +101,7 @@ func flawless() *catchUpResults {
 	for _, took := range []float64{10, 9, 11} {
 		f.Rounds = append(f.Rounds, &roundResult{
 			LoadStats:     load.ResponseStats{Elapsed: 100 * time.Second, Writes: 300_000},
-			BacklogEvents: 300_000, BacklogOverTime: []trend.Point{{At: 0, Value: 300_000}, {At: took, Value: 0}},
+			BacklogEvents: 300_000, BacklogOverTime: []trend.Point{{AtSeconds: 0, Value: 300_000}, {AtSeconds: took, Value: 0}},
 		})
 	}
 	return f
@@ -112,7 +112,7 @@ func TestClaims(t *testing.T) {
 	for want, spoil := range map[string]func(*catchUpResults){
 		"every write is acknowledged":                                        func(f *catchUpResults) { f.Rounds[0].LoadStats.Errors = map[string]uint64{"status": 1} },
 		"98 % of 3000 writes/s are acknowledged in every round":              func(f *catchUpResults) { f.Rounds[2].LoadStats.Writes = 293_000 },
-		"eu applies at least 30000 events/s from the heal on, in the median": func(f *catchUpResults) { f.Rounds[0].BacklogOverTime[1].At = 10.1 },
+		"eu applies at least 30000 events/s from the heal on, in the median": func(f *catchUpResults) { f.Rounds[0].BacklogOverTime[1].AtSeconds = 10.1 },
 		"all regions converge":                                               func(f *catchUpResults) { f.StateDifference = "they differ" },
 	} {
 		f := flawless()

@@ -80,8 +80,8 @@ func (f *catchUpResults) backlogChart() report.Chart {
 		X:     report.Axis{Label: "seconds after the heal"}, Y: report.Axis{Label: "events"},
 	}
 	for i, r := range f.Rounds {
-		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.NewSeries(r.BacklogOverTime).Curve,
-			func(p trend.Point) (x, y float64) { return p.At, p.Value }))
+		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.NewSeries(r.BacklogOverTime).ChartPoints,
+			func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value }))
 	}
 	return chart
 }

@@ -31,7 +31,9 @@ type roundResult struct {
 }
 
 // catchUpSeconds returns the time from healing until the backlog was empty.
-func (r *roundResult) catchUpSeconds() float64 { return r.BacklogOverTime[len(r.BacklogOverTime)-1].At }
+func (r *roundResult) catchUpSeconds() float64 {
+	return r.BacklogOverTime[len(r.BacklogOverTime)-1].AtSeconds
+}
 
 // secondsBeforeProgress returns the time from healing until the last sample that showed no progress.
 func (r *roundResult) secondsBeforeProgress() (last float64) {
@@ -39,7 +41,7 @@ func (r *roundResult) secondsBeforeProgress() (last float64) {
 		if p.Value < r.BacklogOverTime[0].Value {
 			break
 		}
-		last = p.At
+		last = p.AtSeconds
 	}
 	return last
 }
@@ -128,7 +130,7 @@ func (f *catchUpResults) healAndTrackBacklog(ctx context.Context, network *links
 			return false, err
 		}
 		missing = head.events - min(head.events, at.events)
-		r.BacklogOverTime = append(r.BacklogOverTime, trend.Point{At: time.Since(healed).Seconds(), Value: float64(missing)})
+		r.BacklogOverTime = append(r.BacklogOverTime, trend.Point{AtSeconds: time.Since(healed).Seconds(), Value: float64(missing)})
 		return missing == 0, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {

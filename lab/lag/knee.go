@@ -35,7 +35,7 @@ func (r rampTrials) lagGrew(step *load.Trial, link string) bool {
 		return true // without data, assume that the lag grew
 	}
 	return !step.DrainedInTime() ||
-		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.OneWayDelay.Seconds()) ||
+		!l.Lag.Regression.Flat() && l.Lag.Regression.Rise() > max(base.Lag.Summary.Median, l.OneWayDelay.Seconds()) ||
 		l.VisibilityLag.P50 > maxLagGrowthFactor*max(base.VisibilityLag.P50, l.OneWayDelay)
 }
 

@@ -12,11 +12,11 @@ import (
 // step is one at which a link shows writes that late, with a lag that rises by so much
 // in each second.
 func step(offered, achieved float64, visible time.Duration, slope float64) *load.Trial {
-	line := trend.Line{Samples: 30, Seconds: 20, Slope: slope, Low: slope - 0.001, High: slope + 0.001, Known: true}
+	line := trend.Regression{Samples: 30, SpanSeconds: 20, Slope: slope, SlopeLowerBound: slope - 0.001, SlopeUpperBound: slope + 0.001, HasConfidenceInterval: true}
 	return &load.Trial{
 		Load: load.Load{Rate: offered, Duration: time.Second}, AchievedRate: achieved, Writes: 1000, DrainTime: time.Second,
 		Links: []load.LinkStats{{
-			Name: "us → eu", OneWayDelay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
+			Name: "us → eu", OneWayDelay: 40 * time.Millisecond, Lag: trend.Series{Regression: line, Summary: trend.Summary{Median: 0.05}},
 			VisibilityLag: meter.Distribution{Count: 100, P50: visible, P99: 2 * visible},
 		}},
 	}
@@ -27,7 +27,7 @@ func TestKnee(t *testing.T) {
 	base, late, slow := 50*time.Millisecond, 101*time.Millisecond, step(3000, 2990, 50*time.Millisecond, 0)
 	slow.DrainTime = 3 * time.Second
 	chance := step(3000, 2990, base, 0.01)
-	chance.Links[0].Lag.Line.Low = -0.001
+	chance.Links[0].Lag.Regression.SlopeLowerBound = -0.001
 	stuck := step(3000, 2990, base, 0)
 	stuck.DrainTime = -1
 	unseen := step(3000, 2990, base, 0)

@@ -153,7 +153,7 @@ func charts(levels [][]*load.Trial, links []load.LinkStats) []report.Chart {
 	for _, l := range links {
 		add(&middle, l.Name, visibilityLagGetter(l.Name, visibilityLagP50))
 		add(&late, l.Name, visibilityLagGetter(l.Name, visibilityLagP99))
-		add(&rising, l.Name, linkMetricGetter(l.Name, func(l load.LinkStats) float64 { return 1000 * l.Lag.Line.Slope }))
+		add(&rising, l.Name, linkMetricGetter(l.Name, func(l load.LinkStats) float64 { return 1000 * l.Lag.Regression.Slope }))
 	}
 	latency := chart("Latency in the client's region: p99", "ms", true)
 	add(&latency, "write", (*load.Trial).WriteP99)

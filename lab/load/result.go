@@ -68,7 +68,7 @@ func (t *Trial) DrainedInTime() bool { return t.DrainTime >= 0 && t.DrainTime <=
 // (docs/decisions/014).
 func (t *Trial) LinksWithRisingLag() (names []string) {
 	for _, l := range t.Links {
-		if !l.Lag.Line.FlatAmong(len(t.Links)) {
+		if !l.Lag.Regression.FlatWithBonferroni(len(t.Links)) {
 			names = append(names, l.Name)
 		}
 	}

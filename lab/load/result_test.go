@@ -30,7 +30,7 @@ func TestLoad_SlowOnesUseFewConnections(t *testing.T) {
 
 func TestTrial_Rising(t *testing.T) {
 	line := func(from string, low float64, known bool) LinkStats {
-		return LinkStats{Name: from, Lag: trend.Series{Line: trend.Line{Known: known, Slope: 1, Low: low, High: 2 - low, DegreesOfFreedom: 100}}}
+		return LinkStats{Name: from, Lag: trend.Series{Regression: trend.Regression{HasConfidenceInterval: known, Slope: 1, SlopeLowerBound: low, SlopeUpperBound: 2 - low, DegreesOfFreedom: 100}}}
 	}
 	flat, steep, barely, unknown := line("us", -0.1, true), line("eu", 0.9, true), line("eu", 0.1, true), line("eu", 0, false)
 	for name, c := range map[string]struct {

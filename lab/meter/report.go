@@ -103,7 +103,7 @@ type sampleWindow []sample
 func (w sampleWindow) series(k seriesKey) (points []trend.Point) {
 	for _, s := range w {
 		if value, ok := s.values[k]; ok {
-			points = append(points, trend.Point{At: s.at.Sub(w[0].at).Seconds(), Value: value})
+			points = append(points, trend.Point{AtSeconds: s.at.Sub(w[0].at).Seconds(), Value: value})
 		}
 	}
 	return points

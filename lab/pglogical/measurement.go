@@ -100,7 +100,7 @@ func sampleLag(ctx context.Context, r runningSystem, regions []string) (lag []tr
 		}
 		err := asking.Wait()
 		if err == nil && slices.Min(ages) > 0 {
-			lag = append(lag, trend.Point{At: time.Since(began).Seconds(), Value: slices.Max(ages).Seconds()})
+			lag = append(lag, trend.Point{AtSeconds: time.Since(began).Seconds(), Value: slices.Max(ages).Seconds()})
 		}
 		return err
 	})

@@ -93,7 +93,7 @@ func (c *comparison) table(rows int) report.Table {
 		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
 			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.replicationKeptUp()), report.Milliseconds(m.P99),
-				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.FormatDrainTime(), m.DifferingKeys, m.Failed)
+				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Regression.FormatSlope("%.2f", 1000), m.FormatDrainTime(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
 		if s := trend.Summarise(c.sustainedRates(name, rows)); s.Count > 0 {

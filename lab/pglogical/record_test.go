@@ -14,13 +14,13 @@ import (
 func flat(system string, clients int, rate float64) *measurement {
 	return &measurement{System: system, Trial: load.Trial{
 		Load: load.Load{RowsPerRequest: 1, Connections: clients}, AchievedRate: rate, DrainTime: time.Second,
-		Links: []load.LinkStats{{Lag: trend.Series{Line: trend.Line{Known: true, Low: -1, High: 1, DegreesOfFreedom: 100}}}},
+		Links: []load.LinkStats{{Lag: trend.Series{Regression: trend.Regression{HasConfidenceInterval: true, SlopeLowerBound: -1, SlopeUpperBound: 1, DegreesOfFreedom: 100}}}},
 	}}
 }
 
 func growing(system string, clients int, rate float64) *measurement {
 	m := flat(system, clients, rate)
-	m.Links[0].Lag.Line.Low = 0.1
+	m.Links[0].Lag.Regression.SlopeLowerBound = 0.1
 	return m
 }
 

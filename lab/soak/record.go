@@ -68,7 +68,7 @@ func assertMemoryBounded(r *report.Record, t *load.Trial, bound float64) {
 		}
 		regions++
 		most = max(most, p.RSS.Summary.Max)
-		if p.RSS.Summary.Count == 0 || p.RSS.Line.Rise() > maxMemoryGrowth*p.RSS.Summary.Median {
+		if p.RSS.Summary.Count == 0 || p.RSS.Regression.Rise() > maxMemoryGrowth*p.RSS.Summary.Median {
 			rising = append(rising, p.Name)
 		}
 	}

@@ -16,8 +16,8 @@ func linksTable(t *load.Trial) report.Table {
 	for _, l := range t.Links {
 		behind := l.Lag.Summary
 		table.Add(l.Name, report.Milliseconds(l.OneWayDelay), report.Milliseconds(l.VisibilityLag.P50), report.Milliseconds(l.VisibilityLag.P99),
-			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.FormatSlope("%+.2f", 60*1000),
-			report.YesNo(l.Lag.Line.FlatAmong(len(t.Links))))
+			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Regression.FormatSlope("%+.2f", 60*1000),
+			report.YesNo(l.Lag.Regression.FlatWithBonferroni(len(t.Links))))
 	}
 	return table
 }
@@ -30,7 +30,7 @@ func processesTable(t *load.Trial) report.Table {
 	for _, p := range t.Processes {
 		rss := p.RSS
 		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), formatMegabytes(rss.Summary.Median), formatMegabytes(rss.Summary.Max),
-			fmt.Sprintf("%+.1f", rss.Line.Slope*rss.Line.Seconds/1e6))
+			fmt.Sprintf("%+.1f", rss.Regression.Slope*rss.Regression.SpanSeconds/1e6))
 	}
 	return table
 }
@@ -55,11 +55,11 @@ func charts(t *load.Trial) []report.Chart {
 	seconds := report.Axis{Label: "seconds"}
 	lag := report.Chart{Title: "Lag: age of the oldest entry that is missing", X: seconds, Y: report.Axis{Label: "ms"}}
 	for _, l := range t.Links {
-		lag.Curves = append(lag.Curves, report.CurveOf(l.Name, l.Lag.Curve, func(p trend.Point) (x, y float64) { return p.At, p.Value * 1000 }))
+		lag.Curves = append(lag.Curves, report.CurveOf(l.Name, l.Lag.ChartPoints, func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value * 1000 }))
 	}
 	memory := report.Chart{Title: "Memory of each process", X: seconds, Y: report.Axis{Label: "MB", LogScale: true}}
 	for _, p := range t.Processes {
-		memory.Curves = append(memory.Curves, report.CurveOf(p.Name, p.RSS.Curve, func(p trend.Point) (x, y float64) { return p.At, p.Value / 1e6 }))
+		memory.Curves = append(memory.Curves, report.CurveOf(p.Name, p.RSS.ChartPoints, func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value / 1e6 }))
 	}
 	writes := report.CurveOf("all regions", t.Windows, func(w load.WindowStats) (x, y float64) { return w.MidpointSeconds, w.WritesPerSecond })
 	return []report.Chart{

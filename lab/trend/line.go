@@ -10,21 +10,21 @@ import (
 
 // Point is a measured value and its time in seconds.
 type Point struct {
-	At    float64 `json:"at"`
-	Value float64 `json:"value"`
+	AtSeconds float64 `json:"at"`
+	Value     float64 `json:"value"`
 }
 
-// Line is a linear regression of a time series. Slopes are in units of the value per second.
-type Line struct {
-	Samples int     `json:"samples"`
-	Seconds float64 `json:"seconds"` // time from the first sample to the last
-	Slope   float64 `json:"slope_per_second"`
+// Regression is a linear regression of a time series. Slopes are in units of the value per second.
+type Regression struct {
+	Samples     int     `json:"samples"`
+	SpanSeconds float64 `json:"seconds"` // time from the first sample to the last
+	Slope       float64 `json:"slope_per_second"`
 	// SlopeLowerBound and SlopeUpperBound are the 95 % confidence interval of the slope, if HasConfidenceInterval is
 	// set.
-	Low              float64 `json:"low_per_second"`
-	High             float64 `json:"high_per_second"`
-	DegreesOfFreedom float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
-	Known            bool    `json:"known"`                        // whether there were enough samples for a confidence interval
+	SlopeLowerBound       float64 `json:"low_per_second"`
+	SlopeUpperBound       float64 `json:"high_per_second"`
+	DegreesOfFreedom      float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
+	HasConfidenceInterval bool    `json:"known"`                        // whether there were enough samples for a confidence interval
 }
 
 const (
@@ -37,12 +37,12 @@ const (
 )
 
 // Fit returns the least-squares line through points, which must be sorted by time.
-func Fit(points []Point) Line {
-	l := Line{Samples: len(points)}
+func Fit(points []Point) Regression {
+	l := Regression{Samples: len(points)}
 	if len(points) < minSamples {
 		return l
 	}
-	if l.Seconds = points[len(points)-1].At - points[0].At; l.Seconds <= 0 {
+	if l.SpanSeconds = points[len(points)-1].AtSeconds - points[0].AtSeconds; l.SpanSeconds <= 0 {
 		return l
 	}
 	xs, ys := coordinates(points)
@@ -53,13 +53,13 @@ func Fit(points []Point) Line {
 		residuals[i] = ys[i] - intercept - l.Slope*xs[i]
 	}
 	n := effectiveSampleSize(residuals)
-	if l.Known = n >= minIndependentSamples; !l.Known {
-		l.Low, l.High = l.Slope, l.Slope
+	if l.HasConfidenceInterval = n >= minIndependentSamples; !l.HasConfidenceInterval {
+		l.SlopeLowerBound, l.SlopeUpperBound = l.Slope, l.Slope
 		return l
 	}
 	l.DegreesOfFreedom = n - 2
-	half := slopeStandardError(xs, residuals, l.DegreesOfFreedom) * quantile(0.975, l.DegreesOfFreedom)
-	l.Low, l.High = l.Slope-half, l.Slope+half
+	half := slopeStandardError(xs, residuals, l.DegreesOfFreedom) * studentTQuantile(0.975, l.DegreesOfFreedom)
+	l.SlopeLowerBound, l.SlopeUpperBound = l.Slope-half, l.Slope+half
 	return l
 }
 
@@ -74,7 +74,7 @@ func slopeStandardError(xs, residuals []float64, freedom float64) float64 {
 	return math.Sqrt(squares / freedom / spread)
 }
 
-func quantile(p, freedom float64) float64 {
+func studentTQuantile(p, freedom float64) float64 {
 	return distuv.StudentsT{Sigma: 1, Nu: freedom}.Quantile(p)
 }
 
@@ -97,32 +97,32 @@ func effectiveSampleSize(residuals []float64) float64 {
 }
 
 // Flat reports whether the line shows no significant rise: the slope's confidence interval reaches 0 or below.
-func (l Line) Flat() bool { return l.Known && l.Low <= 0 }
+func (l Regression) Flat() bool { return l.HasConfidenceInterval && l.SlopeLowerBound <= 0 }
 
-// FlatAmong is like Flat, with the Bonferroni correction for testing n lines together (docs/decisions/014). Without the
+// FlatWithBonferroni is like Flat, with the Bonferroni correction for testing n lines together (docs/decisions/014). Without the
 // correction, six flat lines would give a false positive in one run of seven.
-func (l Line) FlatAmong(n int) bool {
-	if l.Flat() || !l.Known {
+func (l Regression) FlatWithBonferroni(n int) bool {
+	if l.Flat() || !l.HasConfidenceInterval {
 		return l.Flat()
 	}
-	wider := quantile(1-0.025/float64(n), l.DegreesOfFreedom) / quantile(0.975, l.DegreesOfFreedom)
-	return l.Slope-(l.Slope-l.Low)*wider <= 0
+	wider := studentTQuantile(1-0.025/float64(n), l.DegreesOfFreedom) / studentTQuantile(0.975, l.DegreesOfFreedom)
+	return l.Slope-(l.Slope-l.SlopeLowerBound)*wider <= 0
 }
 
 // Rise returns the increase of the line from the first sample to the last, or 0 if the line falls.
-func (l Line) Rise() float64 { return max(0, l.Slope*l.Seconds) }
+func (l Regression) Rise() float64 { return max(0, l.Slope*l.SpanSeconds) }
 
 // FormatSlope formats the slope and its confidence interval, each multiplied by units and printed with format.
-func (l Line) FormatSlope(format string, units float64) string {
-	if !l.Known {
+func (l Regression) FormatSlope(format string, units float64) string {
+	if !l.HasConfidenceInterval {
 		return "unknown"
 	}
-	return fmt.Sprintf(format+" ("+format+" to "+format+")", l.Slope*units, l.Low*units, l.High*units)
+	return fmt.Sprintf(format+" ("+format+" to "+format+")", l.Slope*units, l.SlopeLowerBound*units, l.SlopeUpperBound*units)
 }
 
 func coordinates(points []Point) (xs, ys []float64) {
 	for _, p := range points {
-		xs, ys = append(xs, p.At), append(ys, p.Value)
+		xs, ys = append(xs, p.AtSeconds), append(ys, p.Value)
 	}
 	return xs, ys
 }

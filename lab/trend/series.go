@@ -10,9 +10,9 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// After returns the points at or after the time from.
-func After(points []Point, from float64) []Point {
-	i, _ := slices.BinarySearchFunc(points, from, func(p Point, t float64) int { return cmp.Compare(p.At, t) })
+// PointsFrom returns the points at or after the time from.
+func PointsFrom(points []Point, from float64) []Point {
+	i, _ := slices.BinarySearchFunc(points, from, func(p Point, t float64) int { return cmp.Compare(p.AtSeconds, t) })
 	return points[i:]
 }
 
@@ -24,7 +24,7 @@ func Downsample(points []Point, n int) []Point {
 	thin := make([]Point, n)
 	for i := range thin {
 		xs, ys := coordinates(points[i*len(points)/n : (i+1)*len(points)/n])
-		thin[i] = Point{At: stat.Mean(xs, nil), Value: stat.Mean(ys, nil)}
+		thin[i] = Point{AtSeconds: stat.Mean(xs, nil), Value: stat.Mean(ys, nil)}
 	}
 	return thin
 }
@@ -84,12 +84,12 @@ func Values(points []Point) []float64 {
 
 // Series is the analysis of a time series that was sampled during a load.
 type Series struct {
-	Summary Summary `json:"summary"` // statistics of the last two thirds of the samples; the first third is warm-up
-	Line    Line    `json:"line"`    // linear regression over the last two thirds of the samples
-	Curve   []Point `json:"-"`       // the whole series, downsampled for a chart
+	Summary     Summary    `json:"summary"` // statistics of the last two thirds of the samples; the first third is warm-up
+	Regression  Regression `json:"line"`    // linear regression over the last two thirds of the samples
+	ChartPoints []Point    `json:"-"`       // the whole series, downsampled for a chart
 }
 
-// maxCurvePoints limits the length of Series.Curve.
+// maxCurvePoints limits the length of Series.ChartPoints.
 const maxCurvePoints = 240
 
 // NewSeries analyses points, whose times count from the start of the load.
@@ -97,8 +97,8 @@ func NewSeries(points []Point) Series {
 	if len(points) == 0 {
 		return Series{}
 	}
-	warm := After(points, points[len(points)-1].At/3)
-	return Series{Summary: Summarise(Values(warm)), Line: Fit(warm), Curve: Downsample(points, maxCurvePoints)}
+	warm := PointsFrom(points, points[len(points)-1].AtSeconds/3)
+	return Series{Summary: Summarise(Values(warm)), Regression: Fit(warm), ChartPoints: Downsample(points, maxCurvePoints)}
 }
 
 // MedianDuration returns the median of times, or 0 if there are none. For an even count, it returns the greater of the

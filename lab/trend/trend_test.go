@@ -24,7 +24,7 @@ func TestFit_IntervalHoldsTheSlope(t *testing.T) {
 		r, outside := rand.New(rand.NewPCG(7, 1)), 0
 		const runs = 2000
 		for range runs {
-			if l := Fit(series(r, 400, 0.5, 1, keeps)); l.Low > 0.5 || l.High < 0.5 {
+			if l := Fit(series(r, 400, 0.5, 1, keeps)); l.SlopeLowerBound > 0.5 || l.SlopeUpperBound < 0.5 {
 				outside++
 			}
 		}
@@ -41,7 +41,7 @@ func TestFlatAmong_TestsLinesTogether(t *testing.T) {
 	const runs, lines = 1000, 6
 	for range runs {
 		for range lines {
-			if !Fit(series(r, 120, 0, 1, 0.5)).FlatAmong(lines) {
+			if !Fit(series(r, 120, 0, 1, 0.5)).FlatWithBonferroni(lines) {
 				rises++
 				break
 			}
@@ -50,7 +50,7 @@ func TestFlatAmong_TestsLinesTogether(t *testing.T) {
 	if share := float64(rises) / runs; share < 0.005 || share > 0.06 {
 		t.Errorf("in %.3f of the runs something rises, want about 0.025", share)
 	}
-	if l := Fit(series(r, 120, 0.05, 1, 0.5)); l.FlatAmong(lines) {
+	if l := Fit(series(r, 120, 0.05, 1, 0.5)); l.FlatWithBonferroni(lines) {
 		t.Errorf("%+v does not rise among %d", l, lines)
 	}
 }
@@ -72,7 +72,7 @@ func TestFit_SeesARise(t *testing.T) {
 // What nothing follows from must not pass for flat.
 func TestFit_OfTooFewIsNotFlat(t *testing.T) {
 	for _, points := range [][]Point{nil, make([]Point, minSamples-1), make([]Point, 100)} {
-		if l := Fit(points); l.Known || l.Flat() || l.Rise() != 0 {
+		if l := Fit(points); l.HasConfidenceInterval || l.Flat() || l.Rise() != 0 {
 			t.Errorf("of %d points at one moment: %+v", len(points), l)
 		}
 	}
@@ -85,18 +85,18 @@ func TestFit_OfACurveIsNotFlat(t *testing.T) {
 		x := float64(i - 200)
 		points[i] = Point{float64(i), x * x}
 	}
-	if l := Fit(points); l.Known || l.Flat() {
+	if l := Fit(points); l.HasConfidenceInterval || l.Flat() {
 		t.Errorf("got %+v", l)
 	}
 }
 
 func TestAfterAndThin(t *testing.T) {
 	points := series(rand.New(rand.NewPCG(7, 3)), 100, 1, 0, 0)
-	if late := After(points, 40); len(late) != 60 || late[0] != points[40] {
+	if late := PointsFrom(points, 40); len(late) != 60 || late[0] != points[40] {
 		t.Errorf("got %d points from %v", len(late), late[0])
 	}
 	thin := Downsample(points, 7)
-	if len(thin) != 7 || thin[0].Value != 10+6.5 || thin[0].At != 6.5 {
+	if len(thin) != 7 || thin[0].Value != 10+6.5 || thin[0].AtSeconds != 6.5 {
 		t.Errorf("got %v, want 7 means", thin)
 	}
 	if got := Downsample(points, 100); len(got) != 100 {
