@@ -25,21 +25,21 @@ const maxConcurrentConnects = 500
 
 // watcherPool manages the watchers of one region's change feed, and sends the writes that they watch.
 type watcherPool struct {
-	region   *client.Client
-	http     *http.Client
-	url      string
-	rate     float64
-	watchers []watcher
-	delays   samples // times from a write's scheduled start until its watcher received the event
+	region            *client.Client
+	http              *http.Client
+	url               string
+	writesPerSecond   float64
+	watchers          []watcher
+	deliveryLatencies latencySamples // times from a write's scheduled start until its watcher received the event
 
-	stop    context.CancelFunc
-	reading sync.WaitGroup
+	stop        context.CancelFunc
+	feedReaders sync.WaitGroup
 }
 
 func newWatcherPool(w *experiment.World, region string) *watcherPool {
 	c := &watcherPool{
 		region: w.Regions[region], http: trust.NewUnproxiedClient(w.Topology), url: w.Topology.URLs()[region],
-		rate: w.Float("rate"), watchers: make([]watcher, w.Int("watchers")), stop: func() {},
+		writesPerSecond: w.Float("rate"), watchers: make([]watcher, w.Int("watchers")), stop: func() {},
 	}
 	for i := range c.watchers {
 		c.watchers[i].prefix = fmt.Sprintf("user:%d:", i)
@@ -78,17 +78,17 @@ func (c *watcherPool) connect(ctx context.Context, resume bool) error {
 				return err
 			}
 			current := make(chan error, 1)
-			c.reading.Go(func() { c.read(w, resp, current) })
+			c.feedReaders.Go(func() { c.readFeed(w, resp, current) })
 			return <-current
 		})
 	}
 	return all.Wait()
 }
 
-// read consumes the change feed of the watcher w, and records delivery latencies. It sends one value on the channel
+// readFeed consumes the change feed of the watcher w, and records delivery latencies. It sends one value on the channel
 // current: nil once the feed has caught up with the region's state at connection time, or the error if the feed fails
 // before that.
-func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error) {
+func (c *watcherPool) readFeed(w *watcher, resp *http.Response, current chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))
 	for e, err := range request.Events(resp.Body) {
@@ -98,7 +98,7 @@ func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error
 		}
 		if e.Name == "" && e.Data != "" && json.Unmarshal([]byte(e.Data), &change) == nil {
 			if due, first := w.markDelivered(change.Key); first {
-				c.delays.add(time.Since(due))
+				c.deliveryLatencies.add(time.Since(due))
 			}
 		}
 		if current == nil {
@@ -113,7 +113,7 @@ func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error
 
 func (c *watcherPool) disconnect() {
 	c.stop()
-	c.reading.Wait()
+	c.feedReaders.Wait()
 }
 
 // awaitDelivery waits up to 30 s until the watchers have received every acknowledged write. It returns the numbers of
@@ -122,7 +122,7 @@ func (c *watcherPool) awaitDelivery(ctx context.Context) (written, missed int64)
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		written, missed = 0, 0
 		for i := range c.watchers {
-			all, undelivered := c.watchers[i].count()
+			all, undelivered := c.watchers[i].countWrites()
 			written, missed = written+all, missed+undelivered
 		}
 		if missed == 0 || time.Now().After(deadline) || chaos.Sleep(ctx, 100*time.Millisecond) != nil {
@@ -136,30 +136,30 @@ type watcher struct {
 	prefix      string
 	lastEventID string // ID of the last event; used only by the goroutine that reads the feed
 
-	mu     sync.Mutex
-	next   int
-	writes map[string]*write // writes by key since the last reset; nil before the first connection
+	mu            sync.Mutex
+	lastKeyNumber int
+	writes        map[string]*trackedWrite // writes by key since the last reset; nil before the first connection
 }
 
-type write struct {
-	due                     time.Time
+type trackedWrite struct {
+	scheduledAt             time.Time
 	acknowledged, delivered bool
 }
 
 func (w *watcher) reset() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.lastEventID, w.writes = "", map[string]*write{}
+	w.lastEventID, w.writes = "", map[string]*trackedWrite{}
 }
 
 // beginWrite registers a write that is scheduled for due, and returns its key.
 func (w *watcher) beginWrite(due time.Time) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.next++
-	key := fmt.Sprint(w.prefix, w.next)
+	w.lastKeyNumber++
+	key := fmt.Sprint(w.prefix, w.lastKeyNumber)
 	if w.writes != nil {
-		w.writes[key] = &write{due: due}
+		w.writes[key] = &trackedWrite{scheduledAt: due}
 	}
 	return key
 }
@@ -182,10 +182,10 @@ func (w *watcher) markDelivered(key string) (due time.Time, first bool) {
 		return due, false
 	}
 	x.delivered = true
-	return x.due, true
+	return x.scheduledAt, true
 }
 
-func (w *watcher) count() (acknowledged, undelivered int64) {
+func (w *watcher) countWrites() (acknowledged, undelivered int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, x := range w.writes {

@@ -12,21 +12,21 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// While a feed client has stopped reading, at most stalledKeys keys are written, with batchLines writes in each
+// While a feed client has stopped reading, at most maxKeysDuringStall keys are written, with writesPerBatch writes in each
 // request.
-const stalledKeys, batchLines = 500_000, 2000
+const maxKeysDuringStall, writesPerBatch = 500_000, 2000
 
-// slowReader holds the results of the test with a watcher that stops reading.
-type slowReader struct {
-	Written      int  `json:"written"` // keys written until the region disconnected the watcher
-	CutOff       bool `json:"cut_off"`
-	BeforeResume int  `json:"before"` // keys received on the first connection
-	AfterResume  int  `json:"after"`  // additional keys received after resuming
+// slowReaderResult holds the results of the test with a watcher that stops reading.
+type slowReaderResult struct {
+	KeysWritten      int  `json:"written"` // keys written until the region disconnected the watcher
+	WasDisconnected  bool `json:"cut_off"`
+	KeysBeforeResume int  `json:"before"` // keys received on the first connection
+	KeysAfterResume  int  `json:"after"`  // additional keys received after resuming
 }
 
 // testSlowReader writes until the region disconnects a watcher that does not read. The watcher then reads its buffered
 // events and resumes.
-func (t *trial) testSlowReader(ctx context.Context) error {
+func (t *experimentRun) testSlowReader(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
 	first, err := t.pool.openFeed(ctx, "slow:", "")
@@ -34,35 +34,35 @@ func (t *trial) testSlowReader(ctx context.Context) error {
 		return err
 	}
 	defer first.Body.Close()
-	if err := t.writeUntilDisconnect(); err != nil || !t.Slow.CutOff {
+	if err := t.writeUntilDisconnect(); err != nil || !t.SlowReader.WasDisconnected {
 		return err
 	}
 	delivered := map[string]bool{}
-	id := collectKeys(first.Body, delivered, t.Slow.Written)
-	t.Slow.BeforeResume = len(delivered)
+	id := collectKeys(first.Body, delivered, t.SlowReader.KeysWritten)
+	t.SlowReader.KeysBeforeResume = len(delivered)
 	second, err := t.pool.openFeed(ctx, "slow:", id)
 	if err != nil {
 		return err
 	}
 	defer second.Body.Close()
-	collectKeys(second.Body, delivered, t.Slow.Written)
-	t.Slow.AfterResume = len(delivered) - t.Slow.BeforeResume
+	collectKeys(second.Body, delivered, t.SlowReader.KeysWritten)
+	t.SlowReader.KeysAfterResume = len(delivered) - t.SlowReader.KeysBeforeResume
 	return nil
 }
 
-func (t *trial) writeUntilDisconnect() error {
+func (t *experimentRun) writeUntilDisconnect() error {
 	before, err := t.readUsage()
-	for s := &t.Slow; err == nil && !s.CutOff && s.Written < stalledKeys; s.Written += batchLines {
+	for s := &t.SlowReader; err == nil && !s.WasDisconnected && s.KeysWritten < maxKeysDuringStall; s.KeysWritten += writesPerBatch {
 		var lines bytes.Buffer
-		for i := range batchLines {
-			fmt.Fprintf(&lines, "{\"op\":\"counter.incr\",\"key\":\"slow:%d\"}\n", s.Written+i)
+		for i := range writesPerBatch {
+			fmt.Fprintf(&lines, "{\"op\":\"counter.incr\",\"key\":\"slow:%d\"}\n", s.KeysWritten+i)
 		}
 		if a, err := t.pool.region.Do(request.Atomic(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
 			return fmt.Errorf("write for the slow reader: status %d, error %v", a.Status, err)
 		}
-		var now usage
+		var now regionUsage
 		now, err = t.readUsage()
-		s.CutOff = now.slowDisconnects > before.slowDisconnects
+		s.WasDisconnected = now.slowReaderDisconnects > before.slowReaderDisconnects
 	}
 	return err
 }

@@ -40,47 +40,47 @@ func Experiment() experiment.Experiment {
 		EstimatedDuration: 4 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				t := newTrial(w)
+				t := newExperimentRun(w)
 				if err := t.run(ctx); err != nil {
 					return err
 				}
-				return l.SaveRecord(t.record())
+				return l.SaveRecord(t.buildRecord())
 			})
 		},
 	}
 }
 
-// findings holds the measurements of one run.
-type findings struct {
-	Phases          []phase       `json:"turns"`
-	IdleCores       float64       `json:"idle_cores"`    // cores that the region uses with watchers and no writes
-	BaselineCores   float64       `json:"empty_cores"`   // cores that the region uses with neither watchers nor writes
-	DisconnectedFor time.Duration `json:"away_ns"`       // how long the watchers were disconnected under load
-	ResumeTime      time.Duration `json:"back_ns"`       // time until all resumed watchers had caught up
-	ResumeCores     float64       `json:"back_cores"`    // cores that the region used while the watchers resumed
-	WhileResuming   phase         `json:"while_resumed"` // writes sent while the watchers disconnected and resumed
-	Written         int64         `json:"written"`       // acknowledged writes that a watcher should have received
-	Missed          int64         `json:"missed"`
-	Slow            slowReader    `json:"slow_reader"`
+// experimentResults holds the measurements of one run.
+type experimentResults struct {
+	Phases                []phaseResult    `json:"turns"`
+	CoresWithIdleWatchers float64          `json:"idle_cores"`    // cores that the region uses with watchers and no writes
+	BaselineCores         float64          `json:"empty_cores"`   // cores that the region uses with neither watchers nor writes
+	DisconnectedFor       time.Duration    `json:"away_ns"`       // how long the watchers were disconnected under load
+	ResumeTime            time.Duration    `json:"back_ns"`       // time until all resumed watchers had caught up
+	CoresWhileResuming    float64          `json:"back_cores"`    // cores that the region used while the watchers resumed
+	ResumePhase           phaseResult      `json:"while_resumed"` // writes sent while the watchers disconnected and resumed
+	ExpectedDeliveries    int64            `json:"written"`       // acknowledged writes that a watcher should have received
+	MissedDeliveries      int64            `json:"missed"`
+	SlowReader            slowReaderResult `json:"slow_reader"`
 }
 
-// trial is the state of one run of the experiment.
-type trial struct {
+// experimentRun is the state of one run of the experiment.
+type experimentRun struct {
 	*experiment.World
-	findings
+	experimentResults
 	region string
 	pool   *watcherPool
 }
 
-func newTrial(w *experiment.World) *trial {
+func newExperimentRun(w *experiment.World) *experimentRun {
 	region := w.Topology.RegionNames()[0]
-	return &trial{World: w, region: region, pool: newWatcherPool(w, region)}
+	return &experimentRun{World: w, region: region, pool: newWatcherPool(w, region)}
 }
 
-func (t *trial) run(ctx context.Context) error {
+func (t *experimentRun) run(ctx context.Context) error {
 	defer t.pool.disconnect()
 	t.Logf("warming up")
-	t.pool.write(ctx, 5*time.Second)
+	t.pool.sendWrites(ctx, 5*time.Second)
 	for round := range t.Int("rounds") {
 		t.Logf("round %d of %d", round+1, t.Int("rounds"))
 		if err := t.runRound(ctx, round == t.Int("rounds")-1); err != nil {
@@ -92,7 +92,7 @@ func (t *trial) run(ctx context.Context) error {
 }
 
 // runRound runs one phase without watchers and one with them. The last round also measures idle CPU use and resumption.
-func (t *trial) runRound(ctx context.Context, last bool) (err error) {
+func (t *experimentRun) runRound(ctx context.Context, last bool) (err error) {
 	if err := t.runPhase(ctx, false); err != nil {
 		return err
 	}
@@ -108,20 +108,20 @@ func (t *trial) runRound(ctx context.Context, last bool) (err error) {
 		return err
 	}
 	if last {
-		if t.IdleCores, err = t.measureIdleCPU(ctx); err != nil {
+		if t.CoresWithIdleWatchers, err = t.measureIdleCPU(ctx); err != nil {
 			return err
 		}
-		if err := t.resume(ctx); err != nil {
+		if err := t.measureResumption(ctx); err != nil {
 			return err
 		}
 	}
 	written, missed := t.pool.awaitDelivery(ctx)
-	t.Written, t.Missed = t.Written+written, t.Missed+missed
+	t.ExpectedDeliveries, t.MissedDeliveries = t.ExpectedDeliveries+written, t.MissedDeliveries+missed
 	return t.disconnectWatchers(ctx)
 }
 
 // disconnectWatchers disconnects all watchers, and waits until the region's metrics count none.
-func (t *trial) disconnectWatchers(ctx context.Context) error {
+func (t *experimentRun) disconnectWatchers(ctx context.Context) error {
 	t.pool.disconnect()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
 		if u, err := t.readUsage(); err != nil || u.watchers == 0 {
@@ -134,13 +134,13 @@ func (t *trial) disconnectWatchers(ctx context.Context) error {
 	return fmt.Errorf("%s still counts watchers a minute after they have left", t.region)
 }
 
-// resume disconnects the watchers under load, and reconnects them with their last event IDs.
-func (t *trial) resume(ctx context.Context) error {
+// measureResumption disconnects the watchers under load, and reconnects them with their last event IDs.
+func (t *experimentRun) measureResumption(ctx context.Context) error {
 	t.Logf("the watchers leave, and resume")
 	writing, stop := context.WithCancel(ctx)
-	done := make(chan phase)
-	go func() { done <- t.pool.write(writing, time.Hour) }()
-	defer func() { stop(); t.WhileResuming = <-done }()
+	done := make(chan phaseResult)
+	go func() { done <- t.pool.sendWrites(writing, time.Hour) }()
+	defer func() { stop(); t.ResumePhase = <-done }()
 	begun := time.Now()
 	if err := t.disconnectWatchers(ctx); err != nil {
 		return err
@@ -149,6 +149,6 @@ func (t *trial) resume(ctx context.Context) error {
 	before, err := t.readUsage()
 	resumed := t.pool.connect(ctx, true)
 	after, failed := t.readUsage()
-	t.ResumeTime, t.ResumeCores = after.at.Sub(before.at), after.cores(before)
+	t.ResumeTime, t.CoresWhileResuming = after.at.Sub(before.at), after.coresUsedSince(before)
 	return errors.Join(err, resumed, failed)
 }
