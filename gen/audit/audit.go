@@ -22,7 +22,7 @@ type Config struct {
 
 	// ConvergenceTimeout is how long the regions may take to converge. If it is zero, the regions are compared only
 	// once.
-	Wait time.Duration
+	ConvergenceTimeout time.Duration
 
 	// Concurrency is how many keys are read at once. Defaults to 16.
 	Concurrency int
@@ -32,8 +32,8 @@ type Config struct {
 }
 
 const (
-	timeout      = 10 * time.Second
-	pollInterval = 500 * time.Millisecond // the delay between two comparisons of regions that have not converged
+	requestTimeout = 10 * time.Second
+	pollInterval   = 500 * time.Millisecond // the delay between two comparisons of regions that have not converged
 )
 
 // stateReader reads the final state of the regions.
@@ -42,9 +42,9 @@ type stateReader struct {
 	regions []history.RegionClient
 }
 
-// Read waits until the regions have converged and returns their state. An error means that the history cannot be
+// ReadFinalState waits until the regions have converged and returns their state. An error means that the history cannot be
 // checked.
-func Read(ctx context.Context, cfg Config) (*State, error) {
+func ReadFinalState(ctx context.Context, cfg Config) (*FinalState, error) {
 	cfg.Concurrency = cmp.Or(cfg.Concurrency, 16)
 	switch {
 	case len(cfg.History.Records) == 0:
@@ -57,7 +57,7 @@ func Read(ctx context.Context, cfg Config) (*State, error) {
 	r := &stateReader{Config: cfg}
 	var names []string
 	for _, at := range cfg.Regions {
-		c, err := at.Client(timeout)
+		c, err := at.Client(requestTimeout)
 		if err != nil {
 			return nil, err
 		}

@@ -21,9 +21,9 @@ func TestCheck_ABatchWithHandlesSurvivesDiskLoss(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sc.state.Vector, sc.state.Epochs, sc.state.Witness = crdt.Vector{}, map[string]uint32{"us": 2}, c.witness
-		sc.state.Lost = func(crdt.Origin) bool { return true }
-		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != c.lost {
+		sc.state.Vector, sc.state.Epochs, sc.state.HasWitness = crdt.Vector{}, map[string]uint32{"us": 2}, c.witness
+		sc.state.LogMayBeTruncated = func(crdt.Origin) bool { return true }
+		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.NumViolations() > 0) != c.lost {
 			t.Errorf("%+v: %v, %+v", c, err, report)
 		}
 	}

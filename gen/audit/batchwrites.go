@@ -13,45 +13,45 @@ import (
 // batchWrites holds all writes that atomic batches made to one record, and the set of batches that a region has
 // applied.
 type batchWrites struct {
-	lines   []*operation
-	applied map[*multiOp]bool
+	writes         []*operation
+	appliedBatches map[*atomicRequest]bool
 }
 
 // dependsOnHandles reports whether checking the record relies on handles (unique names) being linearizable. That is so
 // for a handle itself, and for a profile that batches create and delete while they claim and release its handles.
 func (s batchWrites) dependsOnHandles() bool {
-	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
+	return slices.ContainsFunc(s.writes, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
 
 // checkResponse returns nil if the response reflects the writes of the applied batches and of no other batch.
-func (s batchWrites) check(a *responseBody) *mismatch {
-	switch s.lines[0].Class {
+func (s batchWrites) checkResponse(a *responseBody) *mismatch {
+	switch s.writes[0].Class {
 	case workload.Counter:
-		return s.checkSum(a)
+		return s.checkCounterSum(a)
 	case workload.Profile:
-		return s.checkAccount(a)
+		return s.checkProfile(a)
 	case workload.Handle:
 		return s.checkHandle(a)
 	}
-	return s.checkMembers(a)
+	return s.checkAddedMembers(a)
 }
 
 // mismatchf returns a mismatch that cites the applied batches, most recent first.
 func (s batchWrites) mismatchf(format string, args ...any) *mismatch {
 	f := &mismatch{text: fmt.Sprintf(format, args...)}
-	for _, o := range slices.Backward(s.lines) {
-		if s.applied[o.parent] {
-			f.ops = append(f.ops, o.parent.request)
+	for _, o := range slices.Backward(s.writes) {
+		if s.appliedBatches[o.parentRequest] {
+			f.citedOps = append(f.citedOps, o.parentRequest.request)
 		}
 	}
 	return f
 }
 
-func (s batchWrites) checkSum(a *responseBody) *mismatch {
+func (s batchWrites) checkCounterSum(a *responseBody) *mismatch {
 	var sum int64
-	for _, o := range s.lines {
-		if s.applied[o.parent] {
-			sum += o.arg.By
+	for _, o := range s.writes {
+		if s.appliedBatches[o.parentRequest] {
+			sum += o.requestBody.By
 		}
 	}
 	if got := cmp.Or(string(a.Value), "0"); got != strconv.FormatInt(sum, 10) {
@@ -62,23 +62,23 @@ func (s batchWrites) checkSum(a *responseBody) *mismatch {
 
 // checkAddedMembers checks a record to which each batch adds a unique tag, field or word. The response must show that
 // addition exactly if the batch was applied.
-func (s batchWrites) checkMembers(a *responseBody) *mismatch {
-	views, err := rulesOf(s.lines[0].Class).views(a)
+func (s batchWrites) checkAddedMembers(a *responseBody) *mismatch {
+	views, err := rulesOf(s.writes[0].Class).observedValues(a)
 	if err != nil {
 		return &mismatch{text: err.Error()}
 	}
-	for _, o := range s.lines {
-		member := cmp.Or(o.arg.Tag, o.arg.Insert)
+	for _, o := range s.writes {
+		member := cmp.Or(o.requestBody.Tag, o.requestBody.Insert)
 		if member == "" {
-			for member = range fields(o.RequestBody) {
+			for member = range jsonObjectFields(o.RequestBody) {
 				break
 			}
 		}
-		switch shown := views[member].set; {
-		case shown && !s.applied[o.parent]:
-			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), ops: []*operation{o.parent.request}}
-		case !shown && s.applied[o.parent]:
-			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), ops: []*operation{o.parent.request}}
+		switch shown := views[member].present; {
+		case shown && !s.appliedBatches[o.parentRequest]:
+			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), citedOps: []*operation{o.parentRequest.request}}
+		case !shown && s.appliedBatches[o.parentRequest]:
+			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), citedOps: []*operation{o.parentRequest.request}}
 		}
 	}
 	return nil
@@ -87,11 +87,11 @@ func (s batchWrites) checkMembers(a *responseBody) *mismatch {
 // checkProfile checks that a profile exists exactly if the applied batches created it more often than they deleted it.
 // Creations and deletions alternate, because the same batches claim and release a handle (unique name). A put with
 // If-Match is not a creation.
-func (s batchWrites) checkAccount(a *responseBody) *mismatch {
+func (s batchWrites) checkProfile(a *responseBody) *mismatch {
 	puts, deletions, changes, written := 0, 0, 0, false
-	for _, o := range s.lines {
+	for _, o := range s.writes {
 		switch {
-		case !s.applied[o.parent]:
+		case !s.appliedBatches[o.parentRequest]:
 			continue
 		case o.Kind == workload.Delete:
 			deletions++
@@ -118,16 +118,16 @@ func (s batchWrites) checkAccount(a *responseBody) *mismatch {
 // interfere, because they use other claimants.
 func (s batchWrites) checkHandle(a *responseBody) *mismatch {
 	given := map[string]int{}
-	for _, o := range s.lines {
+	for _, o := range s.writes {
 		step := 0
-		if s.applied[o.parent] {
+		if s.appliedBatches[o.parentRequest] {
 			step = map[workload.OpKind]int{workload.ClaimHandle: 1, workload.ReleaseHandle: -1}[o.Kind]
 		}
-		given[o.arg.Claimant] += step
+		given[o.requestBody.Claimant] += step
 	}
 	for _, claimant := range slices.Sorted(maps.Keys(given)) {
-		if n, holds := given[claimant], claimant == a.holder(); holds && n != 1 || !holds && n != 0 {
-			return s.mismatchf("%s, and the receipts of batches that give it to %s %d times more than they take it away", cmp.Or(a.holder(), "nobody"), claimant, n)
+		if n, holds := given[claimant], claimant == a.handleHolder(); holds && n != 1 || !holds && n != 0 {
+			return s.mismatchf("%s, and the receipts of batches that give it to %s %d times more than they take it away", cmp.Or(a.handleHolder(), "nobody"), claimant, n)
 		}
 	}
 	return nil

@@ -12,65 +12,65 @@ import (
 
 // dataClassRules describes how the records of one data class, such as counters, are checked. Handles (unique names) use
 // only the name and the formatter, because checkHandles checks them for linearizability.
-type rules struct {
-	property string                                           // the name of the Property under which errors in the final state are reported
-	split    func(*cells, *operation)                         // adds a write to the history of each value that it changes
-	views    func(*responseBody) (map[string]cellView, error) // returns the values in a response, keyed by tag, field or word
-	check    func(*cell, cellView) *mismatch                  // returns nil if some order of the writes explains the observed value
-	format   func(*responseBody) string                       // formats a response for a violation message
+type dataClassRules struct {
+	propertyName   string                                                // the name of the Property under which errors in the final state are reported
+	indexWrite     func(*writeIndex, *operation)                         // adds a write to the history of each value that it changes
+	observedValues func(*responseBody) (map[string]observedValue, error) // returns the values in a response, keyed by tag, field or word
+	checkValue     func(*valueHistory, observedValue) *mismatch          // returns nil if some order of the writes explains the observed value
+	formatResponse func(*responseBody) string                            // formats a response for a violation message
 
 	// The remaining fields are optional.
 
-	mayBeNoOp        func(*operation) bool                   // reports whether an acknowledged write may have changed nothing
-	checkAcrossCells func(j *checker, wrong map[cellID]bool) // checks rules that span a record's values; skips the records in wrong, which were already reported
-	opaqueBody       bool                                    // whether the body of a write is the client's own JSON value rather than arguments
-	deletionWins     bool                                    // whether a deletion also removes concurrent writes, so that only later writes survive
-	mayShowLater     bool                                    // whether the response to a write may also reflect writes that were applied after it
+	mayBeNoOp          func(*operation) bool                    // reports whether an acknowledged write may have changed nothing
+	checkWholeRecords  func(j *checker, wrong map[valueID]bool) // checks rules that span a record's values; skips the records in wrong, which were already reported
+	bodyIsUserJSON     bool                                     // whether the body of a write is the client's own JSON value rather than arguments
+	deletionWins       bool                                     // whether a deletion also removes concurrent writes, so that only later writes survive
+	mayShowLaterWrites bool                                     // whether the response to a write may also reflect writes that were applied after it
 }
 
-func rulesOf(class workload.DataClass) rules {
+func rulesOf(class workload.DataClass) dataClassRules {
 	switch class {
 	case workload.Counter:
-		return rules{property: "counters", split: splitIncrement, views: counterViews, check: (*cell).checkCounter, format: showValue}
+		return dataClassRules{propertyName: "counters", indexWrite: indexCounterWrite, observedValues: observedCounter, checkValue: (*valueHistory).checkCounter, formatResponse: formatValue}
 	case workload.Profile:
-		return rules{property: "registers", split: splitPut, views: profileViews, check: (*cell).checkRegister, format: showValue, opaqueBody: true, deletionWins: true}
+		return dataClassRules{propertyName: "registers", indexWrite: indexProfilePut, observedValues: observedProfile, checkValue: (*valueHistory).checkRegister, formatResponse: formatValue, bodyIsUserJSON: true, deletionWins: true}
 	case workload.Tags:
-		return rules{property: "tags", split: splitTag, views: memberViews, check: (*cell).checkTag, format: showTags, mayBeNoOp: removesTag}
+		return dataClassRules{propertyName: "tags", indexWrite: indexTagWrite, observedValues: observedTagsOrWords, checkValue: (*valueHistory).checkAddWins, formatResponse: formatTags, mayBeNoOp: removesTag}
 	case workload.Prefs:
-		return rules{
-			property: "registers", split: splitPatch, views: fieldViews, check: (*cell).checkRegister, format: showValue,
-			mayBeNoOp: removesField, opaqueBody: true, deletionWins: true,
+		return dataClassRules{
+			propertyName: "registers", indexWrite: indexPrefsPatch, observedValues: observedFields, checkValue: (*valueHistory).checkRegister, formatResponse: formatValue,
+			mayBeNoOp: removesField, bodyIsUserJSON: true, deletionWins: true,
 		}
 	case workload.Handle:
-		return rules{property: "handles", format: (*responseBody).holder}
+		return dataClassRules{propertyName: "handles", formatResponse: (*responseBody).handleHolder}
 	case workload.Text:
-		return rules{
-			property: "texts", split: splitEdit, views: memberViews, check: (*cell).checkTag, format: showText,
-			checkAcrossCells: (*checker).checkTextVersions, mayShowLater: true, deletionWins: true,
+		return dataClassRules{
+			propertyName: "texts", indexWrite: indexTextEdit, observedValues: observedTagsOrWords, checkValue: (*valueHistory).checkAddWins, formatResponse: formatText,
+			checkWholeRecords: (*checker).checkTextVersions, mayShowLaterWrites: true, deletionWins: true,
 		}
 	}
 	panic("audit: no rules for class " + class.String())
 }
 
-// PropertyOf names the property that is violated if a write to the class is lost.
-func PropertyOf(class workload.DataClass) string { return rulesOf(class).property }
+// PropertyNameOf names the property that is violated if a write to the class is lost.
+func PropertyNameOf(class workload.DataClass) string { return rulesOf(class).propertyName }
 
-// finalProperties returns the properties that are checked against the final state.
-func finalProperties() []Property {
+// finalStateProperties returns the properties that are checked against the final state.
+func finalStateProperties() []Property {
 	return []Property{
-		{Name: "counters", Unit: "writes", Promise: "each acknowledged increment counts, once"},
-		{Name: "tags", Unit: "writes", Promise: "no added tag is lost, no removed one is back, none is made up"},
-		{Name: "registers", Unit: "writes", Promise: "no profile or field is back or made up, or lost but to concurrent writes"},
-		{Name: "texts", Unit: "writes", Promise: "inserted words stay whole and in their order until a client that saw them deletes them"},
+		{Name: "counters", CountUnit: "writes", Promise: "each acknowledged increment counts, once"},
+		{Name: "tags", CountUnit: "writes", Promise: "no added tag is lost, no removed one is back, none is made up"},
+		{Name: "registers", CountUnit: "writes", Promise: "no profile or field is back or made up, or lost but to concurrent writes"},
+		{Name: "texts", CountUnit: "writes", Promise: "inserted words stay whole and in their order until a client that saw them deletes them"},
 	}
 }
 
 // numAlwaysReportedProperties is how many leading elements of finalStateProperties appear in every report. The
 // remaining properties appear only if the run used their data class.
-const alwaysReported = 3
+const numAlwaysReportedProperties = 3
 
-// argument is the union of the request bodies of all operations.
-type argument struct {
+// requestBody is the union of the request bodies of all operations.
+type requestBody struct {
 	By       int64
 	Tag      string
 	Insert   string // the word that a text edit inserts
@@ -87,15 +87,15 @@ type responseBody struct {
 	Vector   string `json:"version_vector"`
 }
 
-func (a *FinalRead) same(b *FinalRead) bool {
+func (a *FinalRead) sameResultAs(b *FinalRead) bool {
 	return a.Status == b.Status && string(a.body.Value) == string(b.body.Value) && a.body.Text == b.body.Text && slices.Equal(a.body.Tags, b.body.Tags)
 }
 
-func showValue(a *responseBody) string { return string(a.Value) }
-func showTags(a *responseBody) string  { return fmt.Sprint(a.Tags) }
-func showText(a *responseBody) string  { return strconv.Quote(a.Text) }
+func formatValue(a *responseBody) string { return string(a.Value) }
+func formatTags(a *responseBody) string  { return fmt.Sprint(a.Tags) }
+func formatText(a *responseBody) string  { return strconv.Quote(a.Text) }
 
-// plantedFaults returns the faults that CheckPlanted injects.
+// plantedFaults returns the faults that CheckDetectsPlantedFaults injects.
 func plantedFaults() []plantedFault {
 	always := func(arg string) func(*responseBody) string { return func(*responseBody) string { return arg } }
 	return []plantedFault{
@@ -112,7 +112,7 @@ func plantedFaults() []plantedFault {
 		{"a lost word", workload.Text, workload.SpliceText, always(`{"insert":"planted "}`)},
 		{"a lost field", workload.Prefs, workload.Patch, always(`{"planted":1}`)},
 		{"a field that is back", workload.Prefs, workload.Patch, func(shown *responseBody) string {
-			for field := range fields(shown.Value) {
+			for field := range jsonObjectFields(shown.Value) {
 				return fmt.Sprintf(`{%q:null}`, field)
 			}
 			return ""

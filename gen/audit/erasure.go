@@ -12,13 +12,13 @@ type Erasure struct {
 func (e Erasure) Check() error {
 	switch {
 	case e.LostID != "":
-		return Brokenf("an acknowledged erasure is not lost", "%s", e.LostID)
+		return BrokenPromisef("an acknowledged erasure is not lost", "%s", e.LostID)
 	case e.Overdue != "":
-		return Brokenf("each erasure ends", "%s", e.Overdue)
+		return BrokenPromisef("each erasure ends", "%s", e.Overdue)
 	case len(e.Traces) > 0:
-		return Brokenf("nothing is left of an erased person (I17)", "%d traces, such as %q", len(e.Traces), e.Traces[:min(len(e.Traces), 6)])
+		return BrokenPromisef("nothing is left of an erased person (I17)", "%d traces, such as %q", len(e.Traces), e.Traces[:min(len(e.Traces), 6)])
 	case len(e.Missing) > 0:
-		return Brokenf("an erasure deletes nothing else", "%d missing, such as %q", len(e.Missing), e.Missing[:min(len(e.Missing), 6)])
+		return BrokenPromisef("an erasure deletes nothing else", "%d missing, such as %q", len(e.Missing), e.Missing[:min(len(e.Missing), 6)])
 	}
 	return nil
 }

@@ -14,49 +14,49 @@ const noExpiry = math.MaxInt64
 
 // nearExpiryMargin applies to a write that recreates a deleted record. If the record's old expiry is at most this far
 // in the future, the write treats that expiry as passed (expiry property 4 in docs/guarantees.md).
-const nearExpiry = 500 * time.Millisecond
+const nearExpiryMargin = 500 * time.Millisecond
 
 // parseExpiry parses the operation's X-Expires header and converts it to an offset from started, the start of the
 // history.
 func (o *operation) parseExpiry(started time.Time) error {
-	if o.expiryOffset = noExpiry; o.Expires == "" || o.Expires == "never" {
+	if o.expiryNanos = noExpiry; o.Expires == "" || o.Expires == "never" {
 		return nil
 	}
 	end, err := time.Parse(time.RFC3339, o.Expires)
 	if err != nil {
 		return fmt.Errorf("its X-Expires: %w", err)
 	}
-	o.expires, o.expiryOffset = end, int64(end.Sub(started))
+	o.expiresAt, o.expiryNanos = end, int64(end.Sub(started))
 	return nil
 }
 
 // markWritesPastExpiry marks the writes that may have been acknowledged without being logged (decision 039). That
 // happens if a write arrives after the expiry time that it carries, and another write had already given the record the
 // same expiry.
-func markDelayed(ops []*operation, skew time.Duration) {
+func markWritesPastExpiry(ops []*operation, skew time.Duration) {
 	type expiry struct {
-		record cellID
+		record valueID
 		at     int64
 	}
 	setters := map[expiry][]*operation{}
 	for _, o := range ops {
-		if o.mayHaveWritten() && o.Expires != "" && o.expiryOffset != noExpiry {
-			key := expiry{o.recordID(), o.expiryOffset}
+		if o.mayHaveWritten() && o.Expires != "" && o.expiryNanos != noExpiry {
+			key := expiry{o.recordID(), o.expiryNanos}
 			setters[key] = append(setters[key], o)
 		}
 	}
 	for _, same := range setters {
 		for _, w := range same {
-			w.delayed = w.EndNanos+int64(skew) >= w.expiryOffset && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
+			w.mayBePastExpiry = w.EndNanos+int64(skew) >= w.expiryNanos && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
 		}
 	}
 }
 
 // possiblyExpiredWrites returns the writes that set an expiry which may have taken effect by the time of the read
 // described by s.
-func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
+func (m *deletableRecord) possiblyExpiredWrites(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
-		if setter.StartNanos < s.sentBefore && setter.expiryOffset <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
+		if setter.StartNanos < s.writesSentBefore && setter.expiryNanos <= s.readEnd+m.maxClockSkew && !m.expiryReplacedInTime(setter, s) {
 			some = append(some, setter)
 		}
 	}
@@ -66,13 +66,13 @@ func (m *deletableRecord) possiblyExpired(s observation) (some []*operation) {
 // expiryReplacedInTime reports whether the expiry set by the write setter certainly never took effect. Two conditions
 // must hold. Another write replaced the expiry before it passed; regions wait for such replacements before they delete
 // a record. And no region wrote the record after the expiry time without knowing the replacement.
-func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bool {
+func (m *deletableRecord) expiryReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
-	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
+	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayRunAfterExpiry(x, setter) }) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
-		return w != setter && !w.IfMatch && w.StartNanos < s.sentBefore && m.mayBeLate(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
+		return w != setter && !w.IfMatch && w.StartNanos < s.writesSentBefore && m.mayRunAfterExpiry(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
 	})
 }
 
@@ -81,68 +81,70 @@ func (m *deletableRecord) wasReplacedInTime(setter *operation, s observation) bo
 func (m *deletableRecord) expiryReplacements(setter *operation) []*operation {
 	others := m.deletions
 	if !m.rules.deletionWins {
-		others = m.recreations
+		others = m.recreatingWrites
 	}
 	return slices.DeleteFunc(slices.Concat(m.expirySetters, others), func(x *operation) bool { return !x.happenedAfter(setter) })
 }
 
-// recreates reports whether a write certainly found the record deleted.
-func (m *deletableRecord) recreates(w *operation) bool {
+// isRecreatedBy reports whether a write certainly found the record deleted.
+func (m *deletableRecord) isRecreatedBy(w *operation) bool {
 	return slices.ContainsFunc(m.deletions, func(d *operation) bool {
-		return w.happenedAfter(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayHaveObserved(x) && !d.observed(x) })
+		return w.happenedAfter(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayHaveObserved(x) && !d.hasObserved(x) })
 	})
 }
 
 // mayRunAfterExpiry reports whether the write w may have been executed after the expiry time that the write setter set,
 // allowing for clock skew.
-func (m *deletableRecord) mayBeLate(w, setter *operation) bool {
-	return w.outcomeUnknown() || w.EndNanos+m.skew >= setter.expiryOffset
+func (m *deletableRecord) mayRunAfterExpiry(w, setter *operation) bool {
+	return w.outcomeUnknown() || w.EndNanos+m.maxClockSkew >= setter.expiryNanos
 }
 
 // findRecreationsNearExpiry returns the writes that may have recreated a deleted counter or set within nearExpiryMargin
 // before its old expiry. Such a write treats the record as expired, so concurrent writes to the old record may be lost.
 // A write that itself sets the old expiry, or an earlier one, has no such effect.
-func (m *deletableRecord) earlyRecreations() []*operation {
+func (m *deletableRecord) findRecreationsNearExpiry() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.RemoveTag || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-			near := !m.mayBeLate(w, setter) && w.EndNanos+m.skew+int64(nearExpiry) >= setter.expiryOffset
-			return near && w.mayHaveObserved(setter) && (w.expiryOffset > setter.expiryOffset || m.mayBeLate(w, w)) &&
-				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
+			near := !m.mayRunAfterExpiry(w, setter) && w.EndNanos+m.maxClockSkew+int64(nearExpiryMargin) >= setter.expiryNanos
+			return near && w.mayHaveObserved(setter) && (w.expiryNanos > setter.expiryNanos || m.mayRunAfterExpiry(w, w)) &&
+				slices.ContainsFunc(m.deletionsAndTagRemovals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
 		})
 	})
 }
 
 // expiryMayBeIgnored reports whether the region may have ignored the expiry that the write w carries. That happens if
 // the record had already expired and the new expiry was in the past too.
-func (m *deletableRecord) mayBeVoid(w *operation) bool {
-	return m.mayBeLate(w, w) && slices.ContainsFunc(m.expirySetters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayHaveObserved(other) })
+func (m *deletableRecord) expiryMayBeIgnored(w *operation) bool {
+	return m.mayRunAfterExpiry(w, w) && slices.ContainsFunc(m.expirySetters, func(other *operation) bool {
+		return other != w && m.mayRunAfterExpiry(w, other) && w.mayHaveObserved(other)
+	})
 }
 
 // mustHaveExpired reports whether, in the given scenario, the record certainly expired before the read described by s:
 // the expiry set by the write setter had passed, and no other write can have replaced it.
 func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
-	if !s.mustInclude(setter) || setter.expiryOffset >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
+	if !s.mustInclude(setter) || setter.expiryNanos >= s.readStart-m.maxClockSkew || f(setter) != writeSurvives || m.expiryMayBeIgnored(setter) {
 		return false
 	}
 	return !slices.ContainsFunc(m.expirySetters, func(rival *operation) bool {
-		return rival != setter && rival.StartNanos < s.sentBefore && !setter.happenedAfter(rival) && f(rival) != writeDeleted
+		return rival != setter && rival.StartNanos < s.writesSentBefore && !setter.happenedAfter(rival) && f(rival) != writeDeleted
 	})
 }
 
 // checkExpiry checks the expiry time in a response. An absent record must show no expiry, and a recreated record must
 // not show the expiry of the deleted one.
 func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s observation) *mismatch {
-	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
+	if a.Expires.IsZero() || m.maxClockSkew >= int64(UnboundedClockSkew) {
 		return nil
 	}
 	left := func(w *operation) bool {
-		return w.Kind != workload.RemoveTag && w.StartNanos < s.sentBefore && f(w) != writeDeleted
+		return w.Kind != workload.RemoveTag && w.StartNanos < s.writesSentBefore && f(w) != writeDeleted
 	}
 	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}
 	}
 	if !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.expiryOffset >= s.from-m.skew &&
+		return setter.expiresAt.Sub(a.Expires).Abs() < time.Millisecond && setter.expiryNanos >= s.readStart-m.maxClockSkew &&
 			(inUnsyncedEpoch(setter) || !slices.ContainsFunc(m.expiryReplacements(setter), s.mustInclude))
 	}) {
 		return &mismatch{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
@@ -154,6 +156,6 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 // receiver may be nil.
 func (m *deletableRecord) mayExpireDuring(s observation) bool {
 	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
-		return setter.expiryOffset >= s.from-m.skew && setter.expiryOffset <= s.to+m.skew
+		return setter.expiryNanos >= s.readStart-m.maxClockSkew && setter.expiryNanos <= s.readEnd+m.maxClockSkew
 	})
 }

@@ -13,9 +13,9 @@ import (
 
 // A history file is either rejected, or all of its operations are checked.
 func FuzzHistory(f *testing.F) {
-	var states []*State
+	var states []*FinalState
 	for _, t := range parseTestCases(exampleHistories) {
-		if t.variedLine > 0 || t.response != t.lines[0].variants[0].response {
+		if t.variantLineIndex > 0 || t.response != t.lines[0].variants[0].response {
 			continue
 		}
 		sc, err := t.build()

@@ -19,54 +19,54 @@ const linearizationTimeout = 20 * time.Second
 // checkHandles checks that the operations on each handle are linearizable and lead to the regions' final state (I10). A
 // search that times out is reported as inconclusive.
 func (j *checker) checkHandles() {
-	if j.state.SkipHandles {
+	if j.finalState.SkipHandleChecks {
 		return
 	}
 	histories := map[string][]porcupine.Operation{}
 	cited := map[string][]*operation{}
 	for _, o := range j.ops {
-		if o.Class != workload.Handle || !o.mayHaveWritten() && !(o.isRead() && o.ok()) {
+		if o.Class != workload.Handle || !o.mayHaveWritten() && !(o.isRead() && o.succeeded()) {
 			continue
 		}
-		op, counts := j.modelOperation(o)
+		op, counts := j.toLinearizabilityOp(o)
 		if !counts {
 			continue
 		}
-		j.handles.count(o)
+		j.handleLinearizability.countChecked(o)
 		histories[o.Key] = append(histories[o.Key], op)
 		cited[o.Key] = append(cited[o.Key], o)
 	}
-	for _, a := range j.state.FinalReads {
+	for _, a := range j.finalState.FinalReads {
 		if a.Class == workload.Handle {
-			histories[a.Key] = append(histories[a.Key], a.linearOperation())
+			histories[a.Key] = append(histories[a.Key], a.toPorcupineOp())
 		}
 	}
 	for key, h := range histories {
-		switch linear.Check(h, j.searchTimeout) {
+		switch linear.Check(h, j.linearizationTimeout) {
 		case porcupine.Illegal:
-			j.handles.addViolation(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(cited[key]), j.state.describeRecord(workload.Handle, key)), cited[key]...)
+			j.handleLinearizability.addViolation(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(cited[key]), j.finalState.describeRecord(workload.Handle, key)), cited[key]...)
 		case porcupine.Unknown:
-			j.handles.addInconclusive(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.searchTimeout, len(cited[key])))
+			j.handleLinearizability.addInconclusive(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.linearizationTimeout, len(cited[key])))
 		}
 	}
 }
 
 // toLinearizabilityOp converts a claim, release or read of a handle to an operation of the linearizability model. It
 // returns false if the operation must be left out of the check.
-func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
-	op, alone := o.linearOperation(), j.dependsOnLostEntry(o)
+func (j *checker) toLinearizabilityOp(o *operation) (porcupine.Operation, bool) {
+	op, alone := o.toPorcupineOp(), j.dependsOnLostEntry(o)
 	switch {
-	case o.batched() && o.parent.request.Outcome == measure.Refused:
+	case o.isInBatch() && o.parentRequest.request.Outcome == measure.Refused:
 		if o.Kind == workload.ClaimHandle && o.Status == http.StatusConflict { // model this as a read: a batch gets 409 even if its own claimant already holds the handle
-			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.body.holder()}
+			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.responseBody.handleHolder()}
 		}
 		return op, !alone
-	case o.batched() && (alone || o.outcomeUnknown()): // the batch took effect exactly if its receipt tag is in the final state
+	case o.isInBatch() && (alone || o.outcomeUnknown()): // the batch took effect exactly if its receipt tag is in the final state
 		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.ClaimHandle {
-			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.arg.Claimant}
+			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.requestBody.Claimant}
 		}
-		return op, j.appliedBatches[o.parent]
+		return op, j.appliedBatches[o.parentRequest]
 	case alone:
 		op.Output, op.Return = linear.Response{}, linear.PendingReturnTime // treat the outcome as unknown
 		return op, !o.isRead() && o.Status != http.StatusConflict
@@ -78,11 +78,11 @@ func (j *checker) modelOperation(o *operation) (porcupine.Operation, bool) {
 // was lost with a region's disks. Such a loss is permitted only in a deployment with a witness (a voter without data),
 // where one region may accept claims without replicating them.
 func (j *checker) dependsOnLostEntry(o *operation) bool {
-	if !j.state.Witness {
+	if !j.finalState.HasWitness {
 		return false
 	}
-	shown, _ := crdt.ParseVector(o.body.Vector) // the version vector of the region that leads the handle
-	for log, end := range j.lost {
+	shown, _ := crdt.ParseVector(o.responseBody.Vector) // the version vector of the region that leads the handle
+	for log, end := range j.lostLogEnds {
 		if shown[log] > end {
 			return true
 		}
@@ -93,7 +93,7 @@ func (j *checker) dependsOnLostEntry(o *operation) bool {
 // finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
 const finalReadTime = linear.PendingReturnTime / 2
 
-func modelKind(k workload.OpKind) linear.OpKind {
+func toLinearizabilityKind(k workload.OpKind) linear.OpKind {
 	switch k {
 	case workload.ClaimHandle:
 		return linear.Claim
@@ -103,9 +103,9 @@ func modelKind(k workload.OpKind) linear.OpKind {
 	return linear.Read
 }
 
-func (o *operation) linearOperation() porcupine.Operation {
+func (o *operation) toPorcupineOp() porcupine.Operation {
 	op := porcupine.Operation{
-		Input: linear.Request{Kind: modelKind(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Response{Status: o.Status, Holder: o.body.holder()},
+		Input: linear.Request{Kind: toLinearizabilityKind(o.Kind), Claimant: o.requestBody.Claimant}, Output: linear.Response{Status: o.Status, Holder: o.responseBody.handleHolder()},
 		Call: o.StartNanos, Return: o.EndNanos,
 	}
 	if o.outcomeUnknown() {
@@ -114,14 +114,14 @@ func (o *operation) linearOperation() porcupine.Operation {
 	return op
 }
 
-func (a *FinalRead) linearOperation() porcupine.Operation {
+func (a *FinalRead) toPorcupineOp() porcupine.Operation {
 	return porcupine.Operation{
-		Input: linear.Request{}, Output: linear.Response{Status: a.Status, Holder: a.body.holder()},
+		Input: linear.Request{}, Output: linear.Response{Status: a.Status, Holder: a.body.handleHolder()},
 		Call: finalReadTime, Return: finalReadTime + 1,
 	}
 }
 
-func (a *responseBody) holder() string {
+func (a *responseBody) handleHolder() string {
 	if a.Claimant == nil {
 		return ""
 	}

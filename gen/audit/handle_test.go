@@ -15,18 +15,18 @@ import (
 // Forty claims that may have happened in any order, and a holder who is none of the
 // claimants: there are 2^40 sets of them to try, and no time for that.
 func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
-	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
+	j := &checker{header: &history.Header{}, finalState: &FinalState{}, linearizationTimeout: time.Millisecond}
 	j.initProperties()
 	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: 1, EndNanos: 2, Outcome: measure.Unknown}
 	for i := range 40 {
-		j.ops = append(j.ops, &operation{Record: &line, arg: argument{Claimant: fmt.Sprint("user:", i)}})
+		j.ops = append(j.ops, &operation{Record: &line, requestBody: requestBody{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "nobody", history.Record{Class: workload.Handle, Key: "h", StartNanos: 3, EndNanos: 4, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, responseBody: responseBody{Claimant: &holder}})
 	j.checkHandles()
-	report := j.report()
-	if report.Violated() != 0 || report.Inconclusive() != 1 {
-		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.Violated(), report.Inconclusive())
+	report := j.buildReport()
+	if report.NumViolations() != 0 || report.NumInconclusive() != 1 {
+		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.NumViolations(), report.NumInconclusive())
 	}
 	if err := report.Err(); err == nil || !strings.HasPrefix(err.Error(), "inconclusive: ") {
 		t.Errorf("got %v, want that it is inconclusive", err)
@@ -36,8 +36,8 @@ func TestCheck_AnInconclusiveHandleIsNoViolation(t *testing.T) {
 	if got := text.String(); strings.Contains(got, "PASSED") || !strings.Contains(got, "inconclusive: handle h") {
 		t.Errorf("the report says:\n%s", got)
 	}
-	j.handles.addViolation("another handle is wrong")
-	if err := j.report().Err(); err == nil || !strings.Contains(err.Error(), "inconsistent") {
+	j.handleLinearizability.addViolation("another handle is wrong")
+	if err := j.buildReport().Err(); err == nil || !strings.Contains(err.Error(), "inconsistent") {
 		t.Errorf("with a violation: got %v, want that said", err)
 	}
 }
@@ -47,21 +47,21 @@ func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 	log := crdt.Origin{Region: "eu", Epoch: 1}
 	claim := func(claimant string, at int64, seq uint64) *operation {
 		return &operation{
-			Record: &history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: at, EndNanos: at + 1, Outcome: measure.OK, Status: 201},
-			arg:    argument{Claimant: claimant}, body: responseBody{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
+			Record:      &history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: at, EndNanos: at + 1, Outcome: measure.OK, Status: 201},
+			requestBody: requestBody{Claimant: claimant}, responseBody: responseBody{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
 		}
 	}
 	lost := claim("user:1", 1, 8)
 	for _, witness := range []bool{true, false} {
-		j := &checker{header: &history.Header{}, state: &State{Witness: witness}, searchTimeout: time.Second, lost: crdt.Vector{log: 7}}
+		j := &checker{header: &history.Header{}, finalState: &FinalState{HasWitness: witness}, linearizationTimeout: time.Second, lostLogEnds: crdt.Vector{log: 7}}
 		j.initProperties()
 		j.ops = []*operation{lost, claim("user:2", 3, 5)}
 		j.checkHandles()
-		if got := j.report().Violated() == 0; got != witness {
+		if got := j.buildReport().NumViolations() == 0; got != witness {
 			t.Errorf("with a witness: %t, it is permitted: %t", witness, got)
 		}
 		j.ops = []*operation{claim("user:2", 3, 5), claim("user:3", 5, 6), lost}
-		if j.checkHandles(); j.report().Violated() == 0 {
+		if j.checkHandles(); j.buildReport().NumViolations() == 0 {
 			t.Error("two claimants, whose claims have survived, are permitted because of a lost one")
 		}
 	}
@@ -70,16 +70,16 @@ func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 // The holder is one of forty claimants who got no response. Porcupine alone times out.
 func TestCheck_LinearizesManyClaimsOfUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	j := &checker{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
+	j := &checker{header: &history.Header{}, finalState: &FinalState{}, linearizationTimeout: 500 * time.Millisecond}
 	j.initProperties()
 	for i := range int64(40) {
 		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.ClaimHandle, StartNanos: i, EndNanos: i + 1, Outcome: measure.Unknown}
-		j.ops = append(j.ops, &operation{Record: &claim, arg: argument{Claimant: fmt.Sprint("user:", i)}})
+		j.ops = append(j.ops, &operation{Record: &claim, requestBody: requestBody{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", StartNanos: 50, EndNanos: 51, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, body: responseBody{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, responseBody: responseBody{Claimant: &holder}})
 	j.checkHandles()
-	if report := j.report(); report.Violated() != 0 || report.Inconclusive() != 0 {
-		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Inconclusive())
+	if report := j.buildReport(); report.NumViolations() != 0 || report.NumInconclusive() != 0 {
+		t.Errorf("%d violations, %d inconclusive, want none", report.NumViolations(), report.NumInconclusive())
 	}
 }

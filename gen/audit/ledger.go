@@ -15,53 +15,53 @@ import (
 // at least those acknowledged, and at most those plus the writes of unknown outcome. Ledgers that were lost with disks
 // are skipped.
 func (j *checker) checkLedgers() {
-	for _, name := range j.state.Regions {
-		for _, row := range j.state.Ledgers[name] {
+	for _, name := range j.finalState.Regions {
+		for _, row := range j.finalState.Ledgers[name] {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
-			if _, own := logOf(row, name); own && row.Committed != ended {
-				j.ledgers.addViolation(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
+			if _, own := logOfLedgerRow(row, name); own && row.Committed != ended {
+				j.ledgerBalance.addViolation(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
 			}
 		}
 	}
 	for _, class := range workload.Classes() {
-		if class == workload.Handle && j.state.SkipHandles {
+		if class == workload.Handle && j.finalState.SkipHandleChecks {
 			continue
 		}
-		low, high := j.eventBounds(class)
+		low, high := j.eventCountBounds(class)
 		high += j.maxExtraEvents(class)
-		got := j.committedEvents(j.state.Ledgers, class) - j.committedEvents(j.header.InitialLedgers, class)
+		got := j.countCommittedEvents(j.finalState.Ledgers, class) - j.countCommittedEvents(j.header.InitialLedgers, class)
 		if got < low {
-			j.ledgers.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
+			j.ledgerBalance.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
-		if got > high && !j.state.Shared {
-			j.ledgers.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
+		if got > high && !j.finalState.HasOtherWriters {
+			j.ledgerBalance.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
 		}
 	}
 }
 
-// eventBounds returns the minimum and maximum number of events that the history's operations on class can have
+// eventCountBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
-func (j *checker) eventBounds(class workload.DataClass) (low, high int64) {
-	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.ledgerLost)
+func (j *checker) eventCountBounds(class workload.DataClass) (low, high int64) {
+	gone := len(j.lostLogEnds) > 0 || slices.ContainsFunc(j.finalState.Vector.Origins(), j.isLedgerLost)
 	for _, o := range j.ops {
 		if o.Class != class {
 			continue
 		}
-		if !o.mayHaveWritten() || o.ok() && (o.Kind == workload.ClaimHandle && o.Status != 201 || o.Kind == workload.ReleaseHandle && o.Status != 200) {
+		if !o.mayHaveWritten() || o.succeeded() && (o.Kind == workload.ClaimHandle && o.Status != 201 || o.Kind == workload.ReleaseHandle && o.Status != 200) {
 			if class == workload.Handle {
 				high++ // even a read or a refusal may add an event: a new leader may first commit an earlier claim or release again
 			}
 			continue
 		}
-		j.ledgers.count(o)
-		if o.ok() && class != workload.Handle && j.ledgerLost(o.logHead.origin) {
+		j.ledgerBalance.countChecked(o)
+		if o.succeeded() && class != workload.Handle && j.isLedgerLost(o.servingLogHead.origin) {
 			continue
 		}
 		high++
 		if class == workload.Prefs {
-			high += int64(max(len(fields(o.RequestBody))-1, 0))
+			high += int64(max(len(jsonObjectFields(o.RequestBody))-1, 0))
 		}
-		if o.ok() && o.producesEvent() && !(class == workload.Handle && gone) { // a claim of a handle may have been counted in a lost ledger, so it cannot raise the minimum then
+		if o.succeeded() && o.producesEvent() && !(class == workload.Handle && gone) { // a claim of a handle may have been counted in a lost ledger, so it cannot raise the minimum then
 			low++
 		}
 	}
@@ -70,20 +70,20 @@ func (j *checker) eventBounds(class workload.DataClass) (low, high int64) {
 
 // maxReservationAttempts is the assumed upper bound for how often one batch reserves a handle (unique name) and aborts
 // the reservation. Any batch may do so repeatedly, because it retries until its deadline.
-const maxReservations = 32
+const maxReservationAttempts = 32
 
 // maxExtraEvents returns an upper bound for the log events of the data class that expiries, deletions and handle
 // reservations have caused, in addition to one event per client write.
 func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
-	logs := int64(len(j.state.Vector) + len(j.state.Regions))
-	for key, m := range j.cells.deletable {
+	logs := int64(len(j.finalState.Vector) + len(j.finalState.Regions))
+	for key, m := range j.writeIndex.deletableRecords {
 		if key.class == class {
 			n += m.maxExtraEvents(logs)
 		}
 	}
 	for _, o := range j.ops {
-		if class == workload.Handle && o.Class == class && o.batched() {
-			n += 2 * maxReservations
+		if class == workload.Handle && o.Class == class && o.isInBatch() {
+			n += 2 * maxReservationAttempts
 		}
 	}
 	return n
@@ -91,17 +91,17 @@ func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
 
 // isLedgerLost reports whether the event counts of the log are unavailable, because its region lost its disks or was
 // removed.
-func (j *checker) ledgerLost(log crdt.Origin) bool {
-	_, lost := j.lost[log]
-	return lost || !slices.Contains(j.state.Regions, log.Region)
+func (j *checker) isLedgerLost(log crdt.Origin) bool {
+	_, lost := j.lostLogEnds[log]
+	return lost || !slices.Contains(j.finalState.Regions, log.Region)
 }
 
-// committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *checker) committedEvents(ledgers history.LedgersByRegion, class workload.DataClass) (sum int64) {
+// countCommittedEvents returns the number of events of class that all regions have committed to their own logs.
+func (j *checker) countCommittedEvents(ledgers history.LedgersByRegion, class workload.DataClass) (sum int64) {
 	for name, rows := range ledgers {
 		for _, row := range rows {
-			log, own := logOf(row, name)
-			if own && !j.ledgerLost(log) && row.Class == class.String() {
+			log, own := logOfLedgerRow(row, name)
+			if own && !j.isLedgerLost(log) && row.Class == class.String() {
 				sum += row.Committed
 			}
 		}
@@ -109,8 +109,8 @@ func (j *checker) committedEvents(ledgers history.LedgersByRegion, class workloa
 	return sum
 }
 
-// logOf returns the log that a ledger row describes, and whether that log belongs to the region called name.
-func logOf(row region.LedgerRow, name string) (log crdt.Origin, own bool) {
+// logOfLedgerRow returns the log that a ledger row describes, and whether that log belongs to the region called name.
+func logOfLedgerRow(row region.LedgerRow, name string) (log crdt.Origin, own bool) {
 	log, err := crdt.ParseOrigin(row.Origin)
 	return log, err == nil && log.Region == name
 }

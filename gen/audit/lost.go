@@ -22,12 +22,12 @@ type LostWrite struct {
 
 // findLostLogEnds returns the last surviving entry of each log of a past epoch that a disk loss may have truncated,
 // according to FinalState.LogMayBeTruncated.
-func (j *checker) lostLogs() crdt.Vector {
+func (j *checker) findLostLogEnds() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
-		for log := range o.seen {
-			if log.Epoch != j.state.Epochs[log.Region] && j.state.Lost(log) {
-				lost[log] = j.state.Vector[log]
+		for log := range o.responseVector {
+			if log.Epoch != j.finalState.Epochs[log.Region] && j.finalState.LogMayBeTruncated(log) {
+				lost[log] = j.finalState.Vector[log]
 			}
 		}
 	}
@@ -37,28 +37,28 @@ func (j *checker) lostLogs() crdt.Vector {
 // inferLostLogEnds returns the last surviving entry of each log whose region lost its disks. It infers the loss from
 // the ledgers (the regions' event counts): a ledger is lost with the disks, and then counts fewer counter writes than
 // the log is known to contain. A log that ends for any other reason keeps its counts.
-func (j *checker) inferLostLogs() crdt.Vector {
+func (j *checker) inferLostLogEnds() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
-		if o.ok() && o.Class == workload.Counter && o.mayHaveWritten() && o.logHead.seq <= j.state.Vector[o.logHead.origin] {
-			missing[o.logHead.origin]++
+		if o.succeeded() && o.Class == workload.Counter && o.mayHaveWritten() && o.servingLogHead.seq <= j.finalState.Vector[o.servingLogHead.origin] {
+			missing[o.servingLogHead.origin]++
 		}
 	}
 	addLedgers := func(ledgers history.LedgersByRegion, sign int64) {
 		for name, rows := range ledgers {
 			for _, row := range rows {
-				if log, own := logOf(row, name); own && row.Class == workload.Counter.String() {
+				if log, own := logOfLedgerRow(row, name); own && row.Class == workload.Counter.String() {
 					missing[log] += sign * row.Committed
 				}
 			}
 		}
 	}
 	addLedgers(j.header.InitialLedgers, 1)
-	addLedgers(j.state.Ledgers, -1)
+	addLedgers(j.finalState.Ledgers, -1)
 	lost := crdt.Vector{}
 	for log, n := range missing {
-		if n > 0 && log.Epoch < j.state.Epochs[log.Region] {
-			lost[log] = j.state.Vector[log]
+		if n > 0 && log.Epoch < j.finalState.Epochs[log.Region] {
+			lost[log] = j.finalState.Vector[log]
 		}
 	}
 	return lost
@@ -67,12 +67,12 @@ func (j *checker) inferLostLogs() crdt.Vector {
 // findLogEndsAtRecovery considers the logs whose region lost its disks. For each, it returns the last entry that other
 // regions had shown to clients by the time the region recovered and began a new log. A restored backup may have brought
 // back more entries later.
-func (j *checker) lostLogsAtRecovery() crdt.Vector {
+func (j *checker) findLogEndsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
-	for log := range j.lost {
+	for log := range j.lostLogEnds {
 		ended[log], absent[log] = math.MaxInt64, 0
 		for _, o := range j.ops {
-			if lastEpoch(o.seen, log.Region) > log.Epoch {
+			if lastEpoch(o.responseVector, log.Region) > log.Epoch {
 				ended[log] = min(ended[log], o.EndNanos)
 			}
 		}
@@ -80,7 +80,7 @@ func (j *checker) lostLogsAtRecovery() crdt.Vector {
 	for _, o := range j.ops {
 		for log, end := range ended {
 			if o.ServedBy != log.Region && o.EndNanos < end {
-				absent[log] = max(absent[log], o.seen[log])
+				absent[log] = max(absent[log], o.responseVector[log])
 			}
 		}
 	}
@@ -99,11 +99,11 @@ func lastEpoch(v crdt.Vector, region string) (epoch uint32) {
 // discardRolledBackEntries corrects the history for restores that no peer noticed, after which a region reused the
 // sequence numbers of rolled-back log entries. It treats the outcome of the writes in those entries as unknown, and
 // removes the entries from the version vectors of responses.
-func discardRolledBack(ops []*operation, state *State) {
+func discardRolledBackEntries(ops []*operation, state *FinalState) {
 	byLog := map[crdt.Origin][]*operation{} // for each log, the operations that its region served while writing that log
 	for _, o := range ops {
-		if o.seen != nil && state.Lost(o.logHead.origin) {
-			byLog[o.logHead.origin] = append(byLog[o.logHead.origin], o)
+		if o.responseVector != nil && state.LogMayBeTruncated(o.servingLogHead.origin) {
+			byLog[o.servingLogHead.origin] = append(byLog[o.servingLogHead.origin], o)
 		}
 	}
 	for log, responses := range byLog {
@@ -111,23 +111,23 @@ func discardRolledBack(ops []*operation, state *State) {
 		if log.Epoch == state.Epochs[log.Region] {
 			lastKept = state.Vector[log]
 		}
-		shown := shownByOthers(ops, log)
+		shown := lastSeqShownByPeers(ops, log)
 		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.StartNanos, a.StartNanos) })
 		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.EndNanos, a.EndNanos) }) {
 			for ; later[0].StartNanos > o.EndNanos; later = later[1:] { // later never becomes empty, because it contains the operation o, which starts before it ends
-				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].StartNanos)))
+				lastKept = min(lastKept, max(later[0].maxLogSeqAtStart(), shown(later[0].StartNanos)))
 			}
-			o.truncateLog(log, lastKept)
+			o.discardEntriesAfter(log, lastKept)
 		}
 	}
 }
 
-// shownByOthers returns a function that gives the last entry of log that other regions had shown before a given time.
-func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
+// lastSeqShownByPeers returns a function that gives the last entry of log that other regions had shown before a given time.
+func lastSeqShownByPeers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.EndNanos, b.EndNanos) }) {
-		if o.ServedBy != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // handles are skipped: their responses carry the leader's version vector, not the serving region's
-			ends, seqs = append(ends, o.EndNanos), append(seqs, o.seen[log])
+		if o.ServedBy != log.Region && o.Class != workload.Handle && o.responseVector[log] > seqs[len(ends)] { // handles are skipped: their responses carry the leader's version vector, not the serving region's
+			ends, seqs = append(ends, o.EndNanos), append(seqs, o.responseVector[log])
 		}
 	}
 	return func(before int64) uint64 {
@@ -136,22 +136,22 @@ func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 
 	}
 }
 
-// maxPriorSeq returns an upper bound for the length of the serving region's log when o was sent.
-func (o *operation) maxPriorSeq() uint64 {
+// maxLogSeqAtStart returns an upper bound for the length of the serving region's log when o was sent.
+func (o *operation) maxLogSeqAtStart() uint64 {
 	if o.producesEvent() {
-		return o.logHead.seq - 1
+		return o.servingLogHead.seq - 1
 	}
-	return o.logHead.seq
+	return o.servingLogHead.seq
 }
 
 // discardEntriesAfter lowers the operation's version vectors so that they cover the log only up to the sequence number
 // lastKept. A discarded write with X-Ack: local gets an unknown outcome.
-func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
-	if o.logHead.seq <= lastKept {
+func (o *operation) discardEntriesAfter(log crdt.Origin, lastKept uint64) {
+	if o.servingLogHead.seq <= lastKept {
 		return
 	}
-	o.originalSeen = o.seen.Clone()
-	o.seen[log] = lastKept
+	o.originalResponseVector = o.responseVector.Clone()
+	o.responseVector[log] = lastKept
 	if sent := o.minVector(); sent[log] > lastKept { // the request's X-Min-Version-Vector covered the rolled-back entries too
 		sent[log] = lastKept
 		o.MinVector = sent.String()
@@ -167,25 +167,25 @@ func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
 func (j *checker) checkLostWrites() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
-		last[o.logHead.origin] = max(last[o.logHead.origin], o.EndNanos)
+		last[o.servingLogHead.origin] = max(last[o.servingLogHead.origin], o.EndNanos)
 	}
 	for _, o := range j.ops {
-		end, lost := j.lost[o.logHead.origin]
+		end, lost := j.lostLogEnds[o.servingLogHead.origin]
 		switch {
-		case !lost || o.logHead.seq <= end || !o.mayHaveWritten():
-		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLater || cmp.Or(o.AckLevel, "local") == "local":
+		case !lost || o.servingLogHead.seq <= end || !o.mayHaveWritten():
+		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLaterWrites || cmp.Or(o.AckLevel, "local") == "local":
 			if o.producesEvent() {
-				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.logHead.origin] - o.EndNanos)})
+				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.servingLogHead.origin] - o.EndNanos)})
 			}
 		default:
-			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.AckLevel, o.ServedBy), o)
+			j.finalStateProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.AckLevel, o.ServedBy), o)
 		}
 	}
 }
 
 // withoutLostEntries lowers the version vector v, in place, to exclude log entries that were lost with disks, and
 // returns it.
-func (j *checker) withoutLost(v crdt.Vector) crdt.Vector { return clampVector(v, j.lost) }
+func (j *checker) withoutLostEntries(v crdt.Vector) crdt.Vector { return clampVector(v, j.lostLogEnds) }
 
 func clampVector(v, ends crdt.Vector) crdt.Vector {
 	for log, end := range ends {

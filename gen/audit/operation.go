@@ -16,15 +16,15 @@ import (
 // operation is a parsed record of the history.
 type operation struct {
 	*history.Record
-	seen         crdt.Vector // the version vector of the response; nil unless the operation succeeded
-	originalSeen crdt.Vector // the response's version vector before rolled-back entries were removed from it; nil if none were
-	logHead      entryID     // the last entry of the serving region's log that the response covers; for a text edit, possibly after its own
-	expiryOffset int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
-	expires      time.Time   // the expiry that the write sets, as an absolute time; zero if there is none
-	delayed      bool        // whether the write may have arrived after its own expiry; see markDelayed
-	arg          argument
-	body         responseBody
-	parent       *multiOp // the batch or atomic read that contains the operation, or nil
+	responseVector         crdt.Vector // the version vector of the response; nil unless the operation succeeded
+	originalResponseVector crdt.Vector // the response's version vector before rolled-back entries were removed from it; nil if none were
+	servingLogHead         entryID     // the last entry of the serving region's log that the response covers; for a text edit, possibly after its own
+	expiryNanos            int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
+	expiresAt              time.Time   // the expiry that the write sets, as an absolute time; zero if there is none
+	mayBePastExpiry        bool        // whether the write may have arrived after its own expiry; see markWritesPastExpiry
+	requestBody            requestBody
+	responseBody           responseBody
+	parentRequest          *atomicRequest // the batch or atomic read that contains the operation, or nil
 }
 
 // entryID identifies an entry of a log. Several writes may share one entry.
@@ -33,10 +33,12 @@ type entryID struct {
 	seq    uint64
 }
 
-func (o *operation) ok() bool             { return o.Outcome == measure.OK }
+func (o *operation) succeeded() bool      { return o.Outcome == measure.OK }
 func (o *operation) isRead() bool         { return o.Kind == workload.Read }
 func (o *operation) outcomeUnknown() bool { return o.Outcome == measure.Unknown }
-func (o *operation) mayHaveWritten() bool { return !o.isRead() && (o.ok() || o.outcomeUnknown()) }
+func (o *operation) mayHaveWritten() bool {
+	return !o.isRead() && (o.succeeded() || o.outcomeUnknown())
+}
 
 // parseHistory returns the operations of h in the order in which they were sent.
 func parseHistory(h *history.History) ([]*operation, error) {
@@ -55,35 +57,35 @@ func parseHistory(h *history.History) ([]*operation, error) {
 
 func parseOperation(r *history.Record, h *history.History) (*operation, error) {
 	o := &operation{Record: r}
-	return o, errors.Join(o.parse(), o.parseExpiry(h.StartedAt))
+	return o, errors.Join(o.parseBodies(), o.parseExpiry(h.StartedAt))
 }
 
-func (o *operation) parse() error {
-	if len(o.RequestBody) > 0 && !rulesOf(o.Class).opaqueBody {
-		if err := json.Unmarshal(o.RequestBody, &o.arg); err != nil {
+func (o *operation) parseBodies() error {
+	if len(o.RequestBody) > 0 && !rulesOf(o.Class).bodyIsUserJSON {
+		if err := json.Unmarshal(o.RequestBody, &o.requestBody); err != nil {
 			return fmt.Errorf("its argument: %w", err)
 		}
 	}
-	if !o.ok() {
+	if !o.succeeded() {
 		return nil
 	}
-	if err := json.Unmarshal(o.Response, &o.body); err != nil {
+	if err := json.Unmarshal(o.Response, &o.responseBody); err != nil {
 		return fmt.Errorf("its response: %w", err)
 	}
 	if o.Class == workload.Handle { // the response carries the version vector of the handle's leader, not of the serving region
 		return nil
 	}
 	var err error
-	if o.seen, err = crdt.ParseVector(o.body.Vector); err != nil {
+	if o.responseVector, err = crdt.ParseVector(o.responseBody.Vector); err != nil {
 		return err
 	}
-	for origin, seq := range o.seen { // find the serving region's newest log; a write skips empty logs, which cannot contain it
-		if origin.Region == o.ServedBy && origin.Epoch >= o.logHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
-			o.logHead = entryID{origin, seq}
+	for origin, seq := range o.responseVector { // find the serving region's newest log; a write skips empty logs, which cannot contain it
+		if origin.Region == o.ServedBy && origin.Epoch >= o.servingLogHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
+			o.servingLogHead = entryID{origin, seq}
 		}
 	}
-	if o.mayHaveWritten() && o.logHead.seq == 0 && o.producesEvent() && o.Expires == "" { // writes with an expiry are exempt: one that arrives after that time adds no log entry
-		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.ServedBy, o.body.Vector)
+	if o.mayHaveWritten() && o.servingLogHead.seq == 0 && o.producesEvent() && o.Expires == "" { // writes with an expiry are exempt: one that arrives after that time adds no log entry
+		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.ServedBy, o.responseBody.Vector)
 	}
 	return nil
 }
@@ -92,30 +94,30 @@ func (o *operation) parse() error {
 // a removal, which may find nothing to remove, and for a write that may have arrived after its own expiry.
 func (o *operation) producesEvent() bool {
 	idle := rulesOf(o.Class).mayBeNoOp
-	return !o.isRead() && !o.delayed && (idle == nil || !idle(o))
+	return !o.isRead() && !o.mayBePastExpiry && (idle == nil || !idle(o))
 }
 
 // mayShowLaterWrites reports whether the response to this write may also reflect writes that were applied after it.
-func (o *operation) mayShowLater() bool {
-	return rulesOf(o.Class).mayShowLater && o.Kind != workload.Delete
+func (o *operation) mayShowLaterWrites() bool {
+	return rulesOf(o.Class).mayShowLaterWrites && o.Kind != workload.Delete
 }
 
 // isCertainlyInLog reports whether the write is known to be in the serving region's log, at or before servingLogHead.
-func (o *operation) isLogged() bool { return o.ok() && o.producesEvent() }
+func (o *operation) isCertainlyInLog() bool { return o.succeeded() && o.producesEvent() }
 
 // happenedAfter reports whether the region that executed this operation had certainly applied the write x before. It is
 // false for two writes in the same log entry, because their order is unknown.
 func (o *operation) happenedAfter(x *operation) bool {
-	if !o.ok() || o.logHead == x.logHead || o.seen[x.logHead.origin] < x.logHead.seq || !x.isLogged() {
+	if !o.succeeded() || o.servingLogHead == x.servingLogHead || o.responseVector[x.servingLogHead.origin] < x.servingLogHead.seq || !x.isCertainlyInLog() {
 		return false
 	}
-	return !o.mayShowLater() || o.logHead.origin == x.logHead.origin && x.EndNanos < o.StartNanos || o.minVector()[x.logHead.origin] >= x.logHead.seq
+	return !o.mayShowLaterWrites() || o.servingLogHead.origin == x.servingLogHead.origin && x.EndNanos < o.StartNanos || o.minVector()[x.servingLogHead.origin] >= x.servingLogHead.seq
 }
 
 // hasObserved reports whether this operation is certainly causally after the write x. Unlike happenedAfter, it can be
 // true even if x changed nothing and so has no log entry.
-func (o *operation) observed(x *operation) bool {
-	return o.happenedAfter(x) || o.ok() && x.ok() && !o.mayShowLater() && x.EndNanos < o.StartNanos && o.seen.Covers(x.seen)
+func (o *operation) hasObserved(x *operation) bool {
+	return o.happenedAfter(x) || o.succeeded() && x.succeeded() && !o.mayShowLaterWrites() && x.EndNanos < o.StartNanos && o.responseVector.Covers(x.responseVector)
 }
 
 // mayHaveObserved reports whether the region that executed this operation may have applied the write x before.
@@ -126,5 +128,5 @@ func (o *operation) mayHaveObserved(x *operation) bool {
 	case x.StartNanos >= o.EndNanos:
 		return false
 	}
-	return !x.isLogged() || x.mayShowLater() || max(o.seen[x.logHead.origin], o.originalSeen[x.logHead.origin]) >= x.logHead.seq
+	return !x.isCertainlyInLog() || x.mayShowLaterWrites() || max(o.responseVector[x.servingLogHead.origin], o.originalResponseVector[x.servingLogHead.origin]) >= x.servingLogHead.seq
 }

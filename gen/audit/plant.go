@@ -17,13 +17,13 @@ type plantedFault struct {
 	description string
 	class       workload.DataClass
 	kind        workload.OpKind
-	arg         func(shown *responseBody) string // returns the write's body, given the record's final value; "" if the write would change nothing
+	requestBody func(shown *responseBody) string // returns the write's body, given the record's final value; "" if the write would change nothing
 }
 
-// CheckPlanted tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
+// CheckDetectsPlantedFaults tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
 // for every class in h, a doubled increment, and a removed tag and field that reappear.
-func CheckPlanted(h *history.History, s *State) error {
-	writes := map[cellID][]history.Record{}
+func CheckDetectsPlantedFaults(h *history.History, s *FinalState) error {
+	writes := map[valueID][]history.Record{}
 	classes := map[workload.DataClass]bool{}
 	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
@@ -33,7 +33,7 @@ func CheckPlanted(h *history.History, s *State) error {
 	}
 	for _, r := range h.Records {
 		if r.Kind != workload.Read && !ofCircle[r.Key] {
-			writes[cellID{r.Class, r.Key, ""}] = append(writes[cellID{r.Class, r.Key, ""}], r)
+			writes[valueID{r.Class, r.Key, ""}] = append(writes[valueID{r.Class, r.Key, ""}], r)
 			classes[r.Class] = true
 		}
 	}
@@ -50,17 +50,17 @@ func CheckPlanted(h *history.History, s *State) error {
 
 // checkDetected plants the fault in the first suitable record, and returns an error if the checker misses it. A record
 // is suitable if it has no violation, no deletion and no write of unknown outcome.
-func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State) error {
+func (p plantedFault) checkDetected(writes map[valueID][]history.Record, s *FinalState) error {
 	for i := range s.FinalReads {
 		shown := &s.FinalReads[i]
-		records := writes[cellID{shown.Class, shown.Key, ""}]
+		records := writes[valueID{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.ServedBy) })
 		unknown := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unknown })
 		deletable := slices.ContainsFunc(records, deletesOrExpires)
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || deletable || p.arg(&shown.body) == "" || violates(records, s) {
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || deletable || p.requestBody(&shown.body) == "" || hasViolation(records, s) {
 			continue
 		}
-		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {
+		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !hasViolation(append(records, planted), s) {
 			return fmt.Errorf("%s was planted in %v %s, and not found", p.description, p.class, shown.Key)
 		}
 		return nil
@@ -77,7 +77,7 @@ func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt
 		}
 	}
 	seen[log]++
-	other.Kind, other.RequestBody, other.Status = p.kind, json.RawMessage(p.arg(&shown.body)), http.StatusCreated
+	other.Kind, other.RequestBody, other.Status = p.kind, json.RawMessage(p.requestBody(&shown.body)), http.StatusCreated
 	other.Response = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
 	other.StartNanos, other.EndNanos = finalReadTime-2, finalReadTime-1
 	return other
@@ -85,7 +85,7 @@ func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt
 
 // hasViolation reports whether the final state is inconsistent with the given history records, which must all be writes
 // to one key.
-func violates(records []history.Record, s *State) bool {
+func hasViolation(records []history.Record, s *FinalState) bool {
 	of := *s
 	of.FinalReads = slices.DeleteFunc(slices.Clone(s.FinalReads), func(a FinalRead) bool { return a.Class != records[0].Class || a.Key != records[0].Key })
 	j, err := newChecker(&history.History{Records: records}, &of)
@@ -94,5 +94,5 @@ func violates(records []history.Record, s *State) bool {
 	}
 	j.checkFinalState()
 	j.checkHandles()
-	return j.report().Violated() > 0
+	return j.buildReport().NumViolations() > 0
 }

@@ -23,8 +23,8 @@ import (
 
 // read returns the final state of the regions. If a late write changes them while they are read, it retries until
 // ConvergenceTimeout has passed.
-func (a *stateReader) read(ctx context.Context) (*State, error) {
-	if !poll.Sleep(ctx, a.untilQuiet()) {
+func (a *stateReader) read(ctx context.Context) (*FinalState, error) {
+	if !poll.Sleep(ctx, a.timeUntilExpiriesDone()) {
 		return nil, ctx.Err()
 	}
 	reserved, err := a.reservedHandles(ctx)
@@ -34,16 +34,16 @@ func (a *stateReader) read(ctx context.Context) (*State, error) {
 	for begun := time.Now(); ; {
 		state, err := a.readOnce(ctx, begun)
 		if err == nil {
-			state.Reserved = reserved
+			state.ReservedHandles = reserved
 		}
-		if !errors.Is(err, errStateChanged) || time.Since(begun) >= a.Wait {
+		if !errors.Is(err, errStateChanged) || time.Since(begun) >= a.ConvergenceTimeout {
 			return state, err
 		}
 	}
 }
 
-// untilQuiet returns how long to wait for the regions to delete the records that expire soon after the run.
-func (a *stateReader) untilQuiet() (wait time.Duration) {
+// timeUntilExpiriesDone returns how long to wait for the regions to delete the records that expire soon after the run.
+func (a *stateReader) timeUntilExpiriesDone() (wait time.Duration) {
 	const soon, deletedWithin = time.Minute, 3 * time.Second
 	for i := range a.History.Records {
 		if end, err := time.Parse(time.RFC3339, a.History.Records[i].Expires); err == nil && time.Until(end) < soon {
@@ -56,7 +56,7 @@ func (a *stateReader) untilQuiet() (wait time.Duration) {
 // errStateChanged means that the regions applied new writes while their state was being read.
 var errStateChanged = errors.New("a client is still writing")
 
-func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, error) {
+func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*FinalState, error) {
 	before, err := a.awaitConvergence(ctx, begun)
 	if err != nil {
 		return nil, err
@@ -64,7 +64,7 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 	if err := a.checkRunMarker(); err != nil {
 		return nil, err
 	}
-	state := &State{Vector: before, Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, From: time.Now(), Skew: UsualSkew}
+	state := &FinalState{Vector: before, Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, ReadStart: time.Now(), MaxClockSkew: UsualClockSkew}
 	for _, r := range a.regions {
 		var now region.Status
 		if err := r.Get("/status", &now); err != nil {
@@ -78,10 +78,10 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 	if state.FinalReads, err = a.readKeys(ctx); err != nil {
 		return nil, err
 	}
-	state.To = time.Now()
+	state.ReadEnd = time.Now()
 	after, err := a.commonVector()
 	switch {
-	case errors.Is(err, ErrNotEqual):
+	case errors.Is(err, ErrRegionsDiffer):
 		return nil, fmt.Errorf("%w: the regions moved from %v while they were read: stop the writers and repeat", errStateChanged, before)
 	case err != nil:
 		return nil, err
@@ -91,15 +91,15 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, er
 	return state, nil
 }
 
-// ErrNotEqual means that the regions have different version vectors or different state.
-var ErrNotEqual = errors.New("the regions are not equal")
+// ErrRegionsDiffer means that the regions have different version vectors or different state.
+var ErrRegionsDiffer = errors.New("the regions are not equal")
 
 // awaitConvergence waits until all regions have the same state, or until ConvergenceTimeout has passed since the time
 // begun.
 func (a *stateReader) awaitConvergence(ctx context.Context, begun time.Time) (crdt.Vector, error) {
 	for {
 		v, err := a.commonVector()
-		if err == nil || time.Since(begun) >= a.Wait {
+		if err == nil || time.Since(begun) >= a.ConvergenceTimeout {
 			return v, err
 		}
 		if !poll.Sleep(ctx, pollInterval) {
@@ -124,9 +124,9 @@ func (a *stateReader) commonVector() (crdt.Vector, error) {
 		case i == 0:
 			first, vector = d, v
 		case !v.Covers(vector) || !vector.Covers(v):
-			return nil, fmt.Errorf("%w yet: %s has applied %s and %s %s: wait with `pangea verify`", ErrNotEqual, first.Region, first.Vector, d.Region, d.Vector)
+			return nil, fmt.Errorf("%w yet: %s has applied %s and %s %s: wait with `pangea verify`", ErrRegionsDiffer, first.Region, first.Vector, d.Region, d.Vector)
 		case !maps.EqualFunc(first.Classes, d.Classes, func(a, b region.ClassDigest) bool { return a.Digest == b.Digest }):
-			return nil, fmt.Errorf("%w: they have applied the same, and %s and %s hold different state: see `pangea verify`", ErrNotEqual, first.Region, d.Region)
+			return nil, fmt.Errorf("%w: they have applied the same, and %s and %s hold different state: see `pangea verify`", ErrRegionsDiffer, first.Region, d.Region)
 		}
 	}
 	return vector, nil
@@ -151,7 +151,7 @@ func (a *stateReader) checkRunMarker() error {
 
 // readKeys asks every region for every key of the history.
 func (a *stateReader) readKeys(ctx context.Context) ([]FinalRead, error) {
-	keys, err := a.keys()
+	keys, err := a.keysInHistory()
 	if err != nil {
 		return nil, err
 	}
@@ -177,24 +177,24 @@ func (a *stateReader) readKeys(ctx context.Context) ([]FinalRead, error) {
 	return responses, group.Wait()
 }
 
-// keys returns the records that occur in the history, sorted.
-func (a *stateReader) keys() ([]cellID, error) {
-	named := map[cellID]bool{}
+// keysInHistory returns the records that occur in the history, sorted.
+func (a *stateReader) keysInHistory() ([]valueID, error) {
+	named := map[valueID]bool{}
 	for i := range a.History.Records {
 		parts, err := a.History.Records[i].SplitBatch()
 		if err != nil {
 			return nil, fmt.Errorf("operation %d of the history: %w", a.History.Records[i].Index, err)
 		}
 		for _, r := range parts {
-			named[cellID{r.Class, r.Key, ""}] = true
+			named[valueID{r.Class, r.Key, ""}] = true
 		}
 	}
-	return slices.SortedFunc(maps.Keys(named), cellID.compare), nil
+	return slices.SortedFunc(maps.Keys(named), valueID.compare), nil
 }
 
 // readKey reads one record from the region r. For a handle (unique name) it reads the region's local copy, which equals
 // the leader's once the regions have converged.
-func readKey(r history.RegionClient, at cellID) (FinalRead, error) {
+func readKey(r history.RegionClient, at valueID) (FinalRead, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
 		read = request.ReadHandleLocally(at.key)

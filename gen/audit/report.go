@@ -18,7 +18,7 @@ import (
 
 // Report is the result of checking a history.
 type Report struct {
-	Run        string      `json:"run"`
+	RunID      string      `json:"run"`
 	Operations int         `json:"operations"`
 	Properties []Property  `json:"properties"`
 	LostWrites []LostWrite `json:"gone,omitempty"` // acknowledged writes that were lost with disks, as X-Ack: local permits
@@ -26,14 +26,14 @@ type Report struct {
 
 // Property is one guarantee, with the counts of its checks and violations.
 type Property struct {
-	Name         string      `json:"name"`
-	Promise      string      `json:"promise"`
-	Unit         string      `json:"unit"`       // what NumChecked and NumUnknownOutcome count, such as "reads"
-	Checked      int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
-	Unknown      int         `json:"unanswered"` // the number of checked operations of unknown outcome
-	Violated     int         `json:"violated"`
-	First        []Violation `json:"first,omitempty"`     // the first few violations
-	Inconclusive []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
+	Name               string      `json:"name"`
+	Promise            string      `json:"promise"`
+	CountUnit          string      `json:"unit"`       // what NumChecked and NumUnknownOutcome count, such as "reads"
+	NumChecked         int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
+	NumUnknownOutcome  int         `json:"unanswered"` // the number of checked operations of unknown outcome
+	NumViolations      int         `json:"violated"`
+	FirstViolations    []Violation `json:"first,omitempty"`     // the first few violations
+	InconclusiveChecks []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
 }
 
 // Violation describes one violation of a property and lists the operations that demonstrate it.
@@ -48,42 +48,44 @@ const (
 	maxCitedOperations  = 12
 )
 
-// count records that operation o was checked.
-func (p *Property) count(o *operation) {
-	p.Checked++
+// countChecked records that operation o was checked.
+func (p *Property) countChecked(o *operation) {
+	p.NumChecked++
 	if o.outcomeUnknown() {
-		p.Unknown++
+		p.NumUnknownOutcome++
 	}
 }
 
 // addViolation records a violation and the operations that demonstrate it.
 func (p *Property) addViolation(text string, cited ...*operation) {
-	p.Violated++
-	if len(p.First) == maxListedViolations {
+	p.NumViolations++
+	if len(p.FirstViolations) == maxListedViolations {
 		return
 	}
 	v := Violation{Text: text}
 	for _, o := range cited[:min(len(cited), maxCitedOperations)] {
 		v.Records = append(v.Records, *o.Record)
 	}
-	p.First = append(p.First, v)
+	p.FirstViolations = append(p.FirstViolations, v)
 }
 
 // addInconclusive records a check that could not be completed.
-func (p *Property) addInconclusive(text string) { p.Inconclusive = append(p.Inconclusive, text) }
+func (p *Property) addInconclusive(text string) {
+	p.InconclusiveChecks = append(p.InconclusiveChecks, text)
+}
 
-// Violated returns the total number of violations of all properties.
-func (r *Report) Violated() (sum int) {
+// NumViolations returns the total number of violations of all properties.
+func (r *Report) NumViolations() (sum int) {
 	for _, p := range r.Properties {
-		sum += p.Violated
+		sum += p.NumViolations
 	}
 	return sum
 }
 
-// Inconclusive returns the total number of checks that could not be completed.
-func (r *Report) Inconclusive() (sum int) {
+// NumInconclusive returns the total number of checks that could not be completed.
+func (r *Report) NumInconclusive() (sum int) {
 	for _, p := range r.Properties {
-		sum += len(p.Inconclusive)
+		sum += len(p.InconclusiveChecks)
 	}
 	return sum
 }
@@ -91,9 +93,9 @@ func (r *Report) Inconclusive() (sum int) {
 // Err returns nil if every check was completed and found no violation.
 func (r *Report) Err() error {
 	switch {
-	case r.Violated() > 0:
+	case r.NumViolations() > 0:
 		return errors.New("the regions are inconsistent with the responses that clients received")
-	case r.Inconclusive() > 0:
+	case r.NumInconclusive() > 0:
 		return errors.New("inconclusive: too many operations of one handle were under way at once: record a run with more -keys or a lower -rate")
 	}
 	return nil
@@ -103,25 +105,25 @@ func (r *Report) Err() error {
 func (r *Report) Print(out io.Writer) {
 	t := measure.NewTable("property", "promise", "checked", "no response", "inconclusive", "violated")
 	for _, p := range r.Properties {
-		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated})
+		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.NumChecked, p.CountUnit), p.NumUnknownOutcome, len(p.InconclusiveChecks), p.NumViolations})
 	}
 	var right []table.ColumnConfig
 	for column := 3; column <= 6; column++ {
 		right = append(right, table.ColumnConfig{Number: column, Align: text.AlignRight, AlignHeader: text.AlignRight})
 	}
 	t.SetColumnConfigs(right)
-	fmt.Fprintf(out, "run %s, %d operations\n%s\n", r.Run, r.Operations, t.Render())
+	fmt.Fprintf(out, "run %s, %d operations\n%s\n", r.RunID, r.Operations, t.Render())
 	if len(r.LostWrites) > 0 {
 		oldest := slices.MaxFunc(r.LostWrites, func(a, b LostWrite) int { return cmp.Compare(a.Age, b.Age) })
 		fmt.Fprintf(out, "%d acknowledged writes are lost with the disks of their region, the oldest %v old, as X-Ack: local permits\n", len(r.LostWrites), oldest.Age.Round(time.Millisecond))
 	}
 	for _, p := range r.Properties {
 		p.printViolations(out)
-		for _, open := range p.Inconclusive {
+		for _, open := range p.InconclusiveChecks {
 			fmt.Fprintf(out, "%s, inconclusive: %s\n", p.Name, open)
 		}
 	}
-	switch violated, inconclusive := r.Violated(), r.Inconclusive(); {
+	switch violated, inconclusive := r.NumViolations(), r.NumInconclusive(); {
 	case violated > 0:
 		fmt.Fprintf(out, "FAILED: %d violations\n", violated)
 	case inconclusive > 0:
@@ -132,8 +134,8 @@ func (r *Report) Print(out io.Writer) {
 }
 
 func (p *Property) printViolations(out io.Writer) {
-	for i, v := range p.First {
-		fmt.Fprintf(out, "\n%s, violation %d of %d: %s\n", p.Name, i+1, p.Violated, v.Text)
+	for i, v := range p.FirstViolations {
+		fmt.Fprintf(out, "\n%s, violation %d of %d: %s\n", p.Name, i+1, p.NumViolations, v.Text)
 		for _, r := range v.Records {
 			line, err := json.Marshal(r)
 			if err != nil {
@@ -142,7 +144,7 @@ func (p *Property) printViolations(out io.Writer) {
 			fmt.Fprintf(out, "  %s\n", line)
 		}
 	}
-	if len(p.First) > 0 {
+	if len(p.FirstViolations) > 0 {
 		fmt.Fprintln(out)
 	}
 }
@@ -155,7 +157,7 @@ type BrokenPromise struct {
 
 func (b *BrokenPromise) Error() string { return "broken promise: " + b.Promise + ": " + b.Detail }
 
-// Brokenf returns a *BrokenPromise whose Detail is formatted as by fmt.Sprintf.
-func Brokenf(promise, format string, args ...any) error {
+// BrokenPromisef returns a *BrokenPromise whose Detail is formatted as by fmt.Sprintf.
+func BrokenPromisef(promise, format string, args ...any) error {
 	return &BrokenPromise{promise, fmt.Sprintf(format, args...)}
 }

@@ -17,7 +17,7 @@ import (
 // reads each handle from its leader. Such a read makes the leader resolve an abandoned reservation, so it must happen
 // before the final state is read.
 func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
-	left := a.batchHandles()
+	left := a.handlesUsedByBatches()
 	if len(left) == 0 {
 		return nil, nil
 	}
@@ -28,15 +28,15 @@ func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	for begun := time.Now(); ; time.Sleep(pollInterval) {
-		left = a.stillReserved(left)
-		if len(left) == 0 || time.Since(begun) >= a.Wait || ctx.Err() != nil {
+		left = a.handlesStillReserved(left)
+		if len(left) == 0 || time.Since(begun) >= a.ConvergenceTimeout || ctx.Err() != nil {
 			return left, ctx.Err()
 		}
 	}
 }
 
-// batchHandles returns the handles that batches in the history claim or release, sorted.
-func (a *stateReader) batchHandles() []string {
+// handlesUsedByBatches returns the handles that batches in the history claim or release, sorted.
+func (a *stateReader) handlesUsedByBatches() []string {
 	names := map[string]bool{}
 	for i := range a.History.Records {
 		for _, l := range a.History.Records[i].BatchLines {
@@ -49,7 +49,7 @@ func (a *stateReader) batchHandles() []string {
 }
 
 // handlesStillReserved returns the handles in names that their leaders report as reserved for an unfinished batch.
-func (a *stateReader) stillReserved(names []string) []string {
+func (a *stateReader) handlesStillReserved(names []string) []string {
 	left := make([]string, len(names))
 	var group errgroup.Group
 	group.SetLimit(a.Concurrency)

@@ -9,33 +9,33 @@ import (
 
 func TestStock_ChecksBalance(t *testing.T) {
 	for name, c := range map[string]struct {
-		added, taken Units
+		added, taken UnitsByOutcome
 		left, frozen int64
 		broken       string
 		counted      int64
 	}{
-		"all adds up":                    {added: Units{Durable: 9}, taken: Units{Durable: 4, Refused: 7}, left: 5},
-		"one too many":                   {added: Units{Durable: 9}, taken: Units{Durable: 4}, left: 6, broken: "appears"},
-		"one too many, frozen":           {added: Units{Durable: 9}, taken: Units{Durable: 4}, left: 6, frozen: 1, broken: "appears"},
-		"one too few":                    {added: Units{Durable: 9}, taken: Units{Durable: 4, Refused: 1}, left: 4, broken: "vanishes"},
-		"an unknown take counts":         {added: Units{Durable: 9}, taken: Units{Unknown: 4}, left: 5},
-		"an unknown take does not":       {added: Units{Durable: 9}, taken: Units{Unknown: 4}, left: 9, frozen: 6, counted: 2},
-		"an unknown add counts":          {added: Units{Unknown: 9}, taken: Units{Durable: 4}, left: 5, frozen: 5},
-		"an add is lost with disks":      {added: Units{Durable: 2, Losable: 9}, left: 2, frozen: 1, counted: 1},
-		"a lost sale is frozen":          {added: Units{Durable: 9}, taken: Units{Losable: 2}, left: 9, frozen: 3, counted: 1},
-		"a lost sale is on sale again":   {added: Units{Durable: 9}, taken: Units{Losable: 2}, left: 9, frozen: 1, broken: "appears"},
-		"more is sold than was ever had": {added: Units{Durable: 2, Unknown: 1, Refused: 5}, taken: Units{Durable: 2, Losable: 2}, broken: "I18"},
+		"all adds up":                    {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Durable: 4, Refused: 7}, left: 5},
+		"one too many":                   {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Durable: 4}, left: 6, broken: "appears"},
+		"one too many, frozen":           {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Durable: 4}, left: 6, frozen: 1, broken: "appears"},
+		"one too few":                    {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Durable: 4, Refused: 1}, left: 4, broken: "vanishes"},
+		"an unknown take counts":         {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Unknown: 4}, left: 5},
+		"an unknown take does not":       {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{Unknown: 4}, left: 9, frozen: 6, counted: 2},
+		"an unknown add counts":          {added: UnitsByOutcome{Unknown: 9}, taken: UnitsByOutcome{Durable: 4}, left: 5, frozen: 5},
+		"an add is lost with disks":      {added: UnitsByOutcome{Durable: 2, AckedButLosable: 9}, left: 2, frozen: 1, counted: 1},
+		"a lost sale is frozen":          {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{AckedButLosable: 2}, left: 9, frozen: 3, counted: 1},
+		"a lost sale is on sale again":   {added: UnitsByOutcome{Durable: 9}, taken: UnitsByOutcome{AckedButLosable: 2}, left: 9, frozen: 1, broken: "appears"},
+		"more is sold than was ever had": {added: UnitsByOutcome{Durable: 2, Unknown: 1, Refused: 5}, taken: UnitsByOutcome{Durable: 2, AckedButLosable: 2}, broken: "I18"},
 	} {
-		a := &Stock{}
+		a := &StockChecker{}
 		for f, by := range c.added {
-			a.Begin(true, by)(WriteOutcome(f))
+			a.BeginWrite(true, by)(WriteOutcome(f))
 		}
 		for f, by := range c.taken {
-			a.Begin(false, by)(WriteOutcome(f))
+			a.BeginWrite(false, by)(WriteOutcome(f))
 		}
 		l := region.StockLevel{UnsoldUnits: c.left, FrozenUnits: c.frozen}
-		if err := a.CheckBalance(l); !breaksPromise(err, c.broken) || a.Releasable(l) != c.counted {
-			t.Errorf("%s: got %v and %d releasable, want %q and %d", name, err, a.Releasable(l), c.broken, c.counted)
+		if err := a.CheckBalance(l); !breaksPromise(err, c.broken) || a.ReleasableUnits(l) != c.counted {
+			t.Errorf("%s: got %v and %d releasable, want %q and %d", name, err, a.ReleasableUnits(l), c.broken, c.counted)
 		}
 		a.MayOversell.Store(c.broken != "vanishes")
 		a.MayLoseUnits = c.broken == "vanishes"
@@ -50,19 +50,19 @@ func breaksPromise(err error, words string) bool {
 }
 
 func TestStockAndErasure_EachRuleFails(t *testing.T) {
-	s := &Stock{}
-	s.Begin(false, 1)(Durable)
-	s.Begin(true, 1)(Durable) // a later addition does not make up for the sale
+	s := &StockChecker{}
+	s.BeginWrite(false, 1)(Durable)
+	s.BeginWrite(true, 1)(Durable) // a later addition does not make up for the sale
 	frozen := func(in map[string]int64) error {
-		return s.CheckFrozen(StockLevel{StockLevel: region.StockLevel{FrozenUnits: 2}, FrozenIn: in}, func(name string) bool { return name == "eu" })
+		return s.CheckFrozenUnits(StockLevel{StockLevel: region.StockLevel{FrozenUnits: 2}, FrozenByRegion: in}, func(name string) bool { return name == "eu" })
 	}
 	for promise, errs := range map[string][]error{
-		"":             {frozen(map[string]int64{"eu": 2}), s.CheckReleased(region.StockLevel{UnsoldUnits: 2}, 2), CheckSoldOut("a", 2, Units{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
+		"":             {frozen(map[string]int64{"eu": 2}), s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 2}, 2), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
 		"I18":          {s.CheckBalance(region.StockLevel{})},
 		"harmed":       {frozen(map[string]int64{"us": 2})},
 		"attributed":   {frozen(nil)},
-		"a release":    {s.CheckReleased(region.StockLevel{UnsoldUnits: 1}, 2), s.CheckReleased(region.StockLevel{UnsoldUnits: 2, FrozenUnits: 1}, 2)},
-		"sold, once":   {CheckSoldOut("a", 2, Units{Losable: 3}, 0), CheckSoldOut("a", 2, Units{Durable: 1}, 0), CheckSoldOut("a", 2, Units{Durable: 2}, 1)},
+		"a release":    {s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 1}, 2), s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 2, FrozenUnits: 1}, 2)},
+		"sold, once":   {CheckSoldOut("a", 2, UnitsByOutcome{AckedButLosable: 3}, 0), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 1}, 0), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 2}, 1)},
 		"is not lost":  {Erasure{LostID: "x"}.Check()},
 		"erasure ends": {Erasure{Overdue: "x"}.Check()},
 		"I17":          {Erasure{Traces: []string{"x"}}.Check()},

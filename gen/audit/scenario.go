@@ -9,15 +9,15 @@ import (
 // deletionWinsScenarios returns the possible orderings of deletions and writes for a profile, a prefs object or a text.
 // In these classes, only writes that observed the latest deletion survive it. There is one scenario for each deletion
 // that may be the latest, one for an expiry, and one without any deletion.
-func (m *deletableRecord) generationScenarios(s observation) (fates []deletionScenario) {
+func (m *deletableRecord) deletionWinsScenarios(s observation) (fates []deletionScenario) {
 	latest := m.latestDeletions(s)
 	if !slices.ContainsFunc(latest, s.mustInclude) {
-		fates = append(fates, func(*operation) writeStatus { return writeSurvives })
+		fates = append(fates, func(*operation) writeSurvival { return writeSurvives })
 	}
 	for _, d := range latest {
 		fates = append(fates, scenarioAfterDeletion(d))
 	}
-	ends := m.possiblyExpired(s)
+	ends := m.possiblyExpiredWrites(s)
 	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // drop the scenarios in which the record must have expired; scenarioAfterExpiry replaces them
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
@@ -30,12 +30,12 @@ func (m *deletableRecord) generationScenarios(s observation) (fates []deletionSc
 // scenarioAfterDeletion returns the scenario in which the operation d is the record's latest deletion, so that only the
 // writes after it survive.
 func scenarioAfterDeletion(d *operation) deletionScenario {
-	return func(w *operation) writeStatus {
+	return func(w *operation) writeSurvival {
 		switch {
 		case w.happenedAfter(d) || w.survivedDeletion(d):
 			return writeSurvives
 		case w.mayHaveObserved(d) || inUnsyncedEpoch(w) && !d.happenedAfter(w):
-			return writeUncertain
+			return writeMaySurvive
 		}
 		return writeDeleted
 	}
@@ -45,14 +45,14 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 // parameter ends lists the writes that may have set that expiry, and deletions lists the client deletions that
 // certainly took effect.
 func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) deletionScenario {
-	return func(w *operation) writeStatus {
+	return func(w *operation) writeSurvival {
 		switch {
 		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.happenedAfter(w) }):
 			return writeDeleted
-		case m.survives(w, ends):
+		case m.survivesExpiries(w, ends):
 			return writeSurvives
-		case w.outcomeUnknown() || inUnsyncedEpoch(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
-			return writeUncertain
+		case w.outcomeUnknown() || inUnsyncedEpoch(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollowExpiry(w, setter) }):
+			return writeMaySurvive
 		}
 		return writeDeleted
 	}
@@ -61,9 +61,9 @@ func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) dele
 // survivedDeletion reports whether this text edit is known to have survived the deletion d: its response reflects the
 // deletion and still shows the inserted word.
 func (o *operation) survivedDeletion(d *operation) bool {
-	return o.mayShowLater() && o.ok() && d.isLogged() && o.seen.Covers(d.seen) && slices.Contains(workload.SplitWords(o.body.Text), o.arg.Insert)
+	return o.mayShowLaterWrites() && o.succeeded() && d.isCertainlyInLog() && o.responseVector.Covers(d.responseVector) && slices.Contains(workload.SplitWords(o.responseBody.Text), o.requestBody.Insert)
 }
 
 // inUnsyncedEpoch reports whether w was written by a region that had not synced with any peer since it started. Such a
 // write survives a concurrent deletion if the write has the later stamp.
-func inUnsyncedEpoch(w *operation) bool { return w.logHead.origin.Unsynced() }
+func inUnsyncedEpoch(w *operation) bool { return w.servingLogHead.origin.Unsynced() }

@@ -13,22 +13,22 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// shuffles is the number of random orders in which SelfTest checks the records of each example history.
-const shuffles = 20
+// shufflesPerHistory is the number of random orders in which SelfTest checks the records of each example history.
+const shufflesPerHistory = 20
 
 // SelfTestReport is the result of SelfTest. It has one DetectionResult per planted fault, and a last one for the
 // correct histories.
 type SelfTestReport struct {
 	Seed     uint64
-	Findings []Finding
+	Findings []DetectionResult
 }
 
-// Finding counts, for one kind of fault, the histories in which it was planted, in which it was detected, and in which
+// DetectionResult counts, for one kind of fault, the histories in which it was planted, in which it was detected, and in which
 // the checker raised a false alarm.
-type Finding struct {
-	Fault, Property             string
-	Planted, Found, FalseAlarms int
-	FirstFalseAlarm             string // the text of the first false alarm
+type DetectionResult struct {
+	Fault, Property                      string
+	NumPlanted, NumDetected, FalseAlarms int
+	FirstFalseAlarm                      string // the text of the first false alarm
 }
 
 // SelfTest verifies that Check detects each fault in the example histories of written.txt and reports nothing else. The
@@ -36,16 +36,16 @@ type Finding struct {
 func SelfTest(seed uint64) (*SelfTestReport, error) { return selfTest(exampleHistories, seed) }
 
 func selfTest(text string, seed uint64) (*SelfTestReport, error) {
-	r, none, random := &SelfTestReport{Seed: seed}, Finding{Fault: "none"}, rand.New(rand.NewPCG(seed, 1))
+	r, none, random := &SelfTestReport{Seed: seed}, DetectionResult{Fault: "none"}, rand.New(rand.NewPCG(seed, 1))
 	for _, t := range parseTestCases(text) {
 		if t.fault == "" {
-			if err := none.check(t, random); err != nil {
+			if err := none.runTestCase(t, random); err != nil {
 				return nil, err
 			}
 			continue
 		}
-		f := Finding{Fault: t.fault, Property: t.breaks[0]}
-		if err := f.check(t, random); err != nil {
+		f := DetectionResult{Fault: t.fault, Property: t.violatedProperties[0]}
+		if err := f.runTestCase(t, random); err != nil {
 			return nil, err
 		}
 		r.Findings = append(r.Findings, f)
@@ -56,41 +56,41 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 
 // runTestCase runs the checker on the test case's history in several random orders, and counts the detections and false
 // alarms.
-func (f *Finding) check(t testCase, random *rand.Rand) error {
+func (f *DetectionResult) runTestCase(t testCase, random *rand.Rand) error {
 	sc, err := t.build()
 	if err != nil {
 		return err
 	}
 	lines := sc.history.Records
-	for range shuffles {
+	for range shufflesPerHistory {
 		random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
 		report, err := Check(&sc.history, &sc.state, nil)
 		if err != nil {
-			return fmt.Errorf("%s -> %s: %w", t.lines[t.variedLine].request, t.response, err)
+			return fmt.Errorf("%s -> %s: %w", t.lines[t.variantLineIndex].request, t.response, err)
 		}
-		f.add(t.breaks, report)
+		f.tallyReport(t.violatedProperties, report)
 	}
 	return nil
 }
 
-// add compares report with breaks, the names of the properties that should be violated, and updates the counts.
-func (f *Finding) add(breaks []string, report *Report) {
-	f.Planted++
+// tallyReport compares report with breaks, the names of the properties that should be violated, and updates the counts.
+func (f *DetectionResult) tallyReport(breaks []string, report *Report) {
+	f.NumPlanted++
 	found, wrong := 0, ""
 	for _, p := range report.Properties {
 		switch {
-		case p.Violated == 0 && len(p.Inconclusive) == 0:
+		case p.NumViolations == 0 && len(p.InconclusiveChecks) == 0:
 		case slices.Contains(breaks, p.Name):
 			found++
 		default:
 			wrong = p.Name
-			for _, v := range p.First {
+			for _, v := range p.FirstViolations {
 				wrong += ": " + v.Text
 			}
 		}
 	}
 	if found == len(breaks) {
-		f.Found++
+		f.NumDetected++
 	}
 	if wrong != "" {
 		f.FalseAlarms++
@@ -101,11 +101,11 @@ func (f *Finding) add(breaks []string, report *Report) {
 // Err returns an error for the first missed fault or false alarm.
 func (r *SelfTestReport) Err() error {
 	for _, f := range r.Findings {
-		if f.Found < f.Planted {
-			return fmt.Errorf("the checker misses a fault: %q was found in %d of %d histories", f.Fault, f.Found, f.Planted)
+		if f.NumDetected < f.NumPlanted {
+			return fmt.Errorf("the checker misses a fault: %q was found in %d of %d histories", f.Fault, f.NumDetected, f.NumPlanted)
 		}
 		if f.FalseAlarms > 0 {
-			return fmt.Errorf("the checker raises a false alarm in %d of %d histories with the fault %q: %s", f.FalseAlarms, f.Planted, f.Fault, f.FirstFalseAlarm)
+			return fmt.Errorf("the checker raises a false alarm in %d of %d histories with the fault %q: %s", f.FalseAlarms, f.NumPlanted, f.Fault, f.FirstFalseAlarm)
 		}
 	}
 	return nil
@@ -116,11 +116,11 @@ func (r *SelfTestReport) Print(out io.Writer) {
 	t := measure.NewTable("planted fault", "property", "histories", "found", "false alarms")
 	t.SetColumnConfigs([]table.ColumnConfig{{Number: 4, Align: text.AlignRight}})
 	for _, f := range r.Findings {
-		found := fmt.Sprint(f.Found)
+		found := fmt.Sprint(f.NumDetected)
 		if f.Property == "" {
 			found = "" // the correct histories have no fault to find
 		}
-		t.AppendRow(table.Row{f.Fault, f.Property, f.Planted, found, f.FalseAlarms})
+		t.AppendRow(table.Row{f.Fault, f.Property, f.NumPlanted, found, f.FalseAlarms})
 	}
 	fmt.Fprintf(out, "%s\nseed %d\n", t.Render(), r.Seed)
 }

@@ -16,7 +16,7 @@ func TestCheck_FindsEachPlantedFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range r.Findings {
-		if err := (&SelfTestReport{Findings: []Finding{f}}).Err(); err != nil {
+		if err := (&SelfTestReport{Findings: []DetectionResult{f}}).Err(); err != nil {
 			t.Error(err)
 		}
 	}
@@ -28,7 +28,9 @@ func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 		if class == region.Stock { // no history has it: see workload.DataClass
 			continue
 		}
-		if !slices.ContainsFunc(parseTestCases(exampleHistories), func(t testCase) bool { return t.fault != "" && t.lines[t.variedLine].request == "end "+class.String() }) {
+		if !slices.ContainsFunc(parseTestCases(exampleHistories), func(t testCase) bool {
+			return t.fault != "" && t.lines[t.variantLineIndex].request == "end "+class.String()
+		}) {
 			t.Errorf("no fault of %v: add one to written.txt, and its rules to classes.go", class)
 		}
 	}
@@ -66,7 +68,7 @@ end tags -> ` + shown)[0].build()
 		delete(sc.state.Ledgers, "ap")
 		sc.state.Regions = []string{"us", "eu"}
 		sc.state.FinalReads = slices.DeleteFunc(sc.state.FinalReads, func(a FinalRead) bool { return a.Region == "ap" })
-		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != want {
+		if report, err := Check(&sc.history, &sc.state, nil); err != nil || (report.NumViolations() > 0) != want {
 			t.Errorf("the others show %s: %v, violations %+v, want some: %t", shown, err, report, want)
 		}
 	}
@@ -90,13 +92,13 @@ end handle -> {"claimant":"ann"}`
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := CheckPlanted(&sc.history, &sc.state); err != nil {
+	if err := CheckDetectsPlantedFaults(&sc.history, &sc.state); err != nil {
 		t.Error(err)
 	}
 	for _, class := range workload.Classes() {
 		unfit := sc.state
-		unfit.byKey, unfit.FinalReads = nil, slices.DeleteFunc(slices.Clone(unfit.FinalReads), func(a FinalRead) bool { return a.Class == class })
-		if err := CheckPlanted(&sc.history, &unfit); err == nil || !strings.Contains(err.Error(), "no key is fit") {
+		unfit.readsByRecord, unfit.FinalReads = nil, slices.DeleteFunc(slices.Clone(unfit.FinalReads), func(a FinalRead) bool { return a.Class == class })
+		if err := CheckDetectsPlantedFaults(&sc.history, &unfit); err == nil || !strings.Contains(err.Error(), "no key is fit") {
 			t.Errorf("no region shows a %v: got %v, want that said", class, err)
 		}
 	}

@@ -9,18 +9,18 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// session is what one client has observed so far. Session guarantees apply when the client returns to the same region,
+// clientSession is what one client has observed so far. Session guarantees apply when the client returns to the same region,
 // or sends a minimum version vector.
-type session struct {
-	shown map[string]crdt.Vector            // by region: the merged version vectors of all responses to the client
-	wrote map[cellID]map[string]crdt.Vector // by record and region: the merged version vectors of the client's writes
-	logs  map[string]entryID                // by region: the head of the region's log at its last response
+type clientSession struct {
+	seenVectorByRegion map[string]crdt.Vector             // by region: the merged version vectors of all responses to the client
+	ownWriteVectors    map[valueID]map[string]crdt.Vector // by record and region: the merged version vectors of the client's writes
+	logHeadByRegion    map[string]entryID                 // by region: the head of the region's log at its last response
 }
 
 // sessionEvent is the start or the end of an operation.
 type sessionEvent struct {
-	at    int64
-	start bool
+	at      int64
+	isStart bool
 	*operation
 }
 
@@ -28,18 +28,18 @@ type sessionEvent struct {
 func (j *checker) checkSessions() {
 	bySession := map[int][]sessionEvent{}
 	for _, o := range j.ops {
-		if o.Class != workload.Handle && o.ok() {
+		if o.Class != workload.Handle && o.succeeded() {
 			bySession[o.Session] = append(bySession[o.Session], sessionEvent{o.StartNanos, true, o}, sessionEvent{o.EndNanos, false, o})
 		}
 	}
 	for _, events := range bySession {
 		slices.SortStableFunc(events, func(a, b sessionEvent) int { // at equal times starts sort first, so the operations count as concurrent
-			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank(), b.rank()))
+			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.tieBreakOrder(), b.tieBreakOrder()))
 		})
-		s := &session{shown: map[string]crdt.Vector{}, wrote: map[cellID]map[string]crdt.Vector{}, logs: map[string]entryID{}}
+		s := &clientSession{seenVectorByRegion: map[string]crdt.Vector{}, ownWriteVectors: map[valueID]map[string]crdt.Vector{}, logHeadByRegion: map[string]entryID{}}
 		for _, m := range events {
-			if m.start {
-				j.bar.Step()
+			if m.isStart {
+				j.progressBar.Step()
 				j.resetAfterDiskLoss(s, m.operation)
 				j.checkReadYourWrites(s, m.operation)
 				j.checkMonotonicReads(s, m.operation)
@@ -53,39 +53,39 @@ func (j *checker) checkSessions() {
 // resetAfterDiskLoss discards what the client has observed at the region that serves the operation o, if that region
 // has lost its disks since it last responded to the client. Such a region may serve older data while it is partitioned.
 // It must still honour a minimum version vector that the client sends.
-func (j *checker) resetAfterDiskLoss(s *session, o *operation) {
-	last, known := s.logs[o.ServedBy]
-	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
-	if _, lost := j.lost[last.origin]; !known || same || !lost {
+func (j *checker) resetAfterDiskLoss(s *clientSession, o *operation) {
+	last, known := s.logHeadByRegion[o.ServedBy]
+	same := last.origin == o.servingLogHead.origin && o.servingLogHead.seq >= last.seq
+	if _, lost := j.lostLogEnds[last.origin]; !known || same || !lost {
 		return
 	}
-	delete(s.shown, o.ServedBy)
-	for _, by := range s.wrote {
+	delete(s.seenVectorByRegion, o.ServedBy)
+	for _, by := range s.ownWriteVectors {
 		delete(by, o.ServedBy)
 	}
 }
 
-func (m sessionEvent) rank() int {
-	if m.start {
+func (m sessionEvent) tieBreakOrder() int {
+	if m.isStart {
 		return 0
 	}
 	return 1
 }
 
-func (s *session) recordResponse(o *operation) {
-	join(s.shown, o.ServedBy, o.seen)
-	s.logs[o.ServedBy] = o.logHead
+func (s *clientSession) recordResponse(o *operation) {
+	joinRegionVector(s.seenVectorByRegion, o.ServedBy, o.responseVector)
+	s.logHeadByRegion[o.ServedBy] = o.servingLogHead
 	if o.isRead() {
 		return
 	}
-	key := cellID{o.Class, o.Key, ""}
-	if s.wrote[key] == nil {
-		s.wrote[key] = map[string]crdt.Vector{}
+	key := valueID{o.Class, o.Key, ""}
+	if s.ownWriteVectors[key] == nil {
+		s.ownWriteVectors[key] = map[string]crdt.Vector{}
 	}
-	join(s.wrote[key], o.ServedBy, o.seen)
+	joinRegionVector(s.ownWriteVectors[key], o.ServedBy, o.responseVector)
 }
 
-func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
+func joinRegionVector(to map[string]crdt.Vector, region string, v crdt.Vector) {
 	if to[region] == nil {
 		to[region] = crdt.Vector{}
 	}
@@ -94,49 +94,49 @@ func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
 
 // checkReadYourWrites checks that read o shows the client's earlier writes that the same region accepted, or that the
 // request's minimum vector covers.
-func (j *checker) checkReadYourWrites(s *session, o *operation) {
+func (j *checker) checkReadYourWrites(s *clientSession, o *operation) {
 	if !o.isRead() {
 		return
 	}
 	promised := crdt.Vector{}
 	sent := o.minVector()
-	for region, v := range s.wrote[cellID{o.Class, o.Key, ""}] {
+	for region, v := range s.ownWriteVectors[valueID{o.Class, o.Key, ""}] {
 		if region == o.ServedBy || sent.Covers(v) {
 			promised.Join(v)
 		}
 	}
-	promised = clampVector(promised, j.lostAtRecovery)
+	promised = clampVector(promised, j.logEndsAtRecovery)
 	if len(promised) == 0 {
 		return
 	}
-	j.readYourWrites.Checked++
-	j.checkPromised(&j.readYourWrites, o, promised, "the client's own write")
+	j.readYourWrites.NumChecked++
+	j.checkReadReflects(&j.readYourWrites, o, promised, "the client's own write")
 }
 
 // checkMonotonicReads checks that the response to o covers the same region's earlier responses to the client, and the
 // request's minimum vector.
-func (j *checker) checkMonotonicReads(s *session, o *operation) {
+func (j *checker) checkMonotonicReads(s *clientSession, o *operation) {
 	promised := o.minVector()
-	promised.Join(s.shown[o.ServedBy])
-	promised = clampVector(promised, j.lostAtRecovery)
+	promised.Join(s.seenVectorByRegion[o.ServedBy])
+	promised = clampVector(promised, j.logEndsAtRecovery)
 	if len(promised) == 0 {
 		return
 	}
-	j.monotonicReads.Checked++
-	if !o.seen.Covers(promised) {
-		j.monotonicReads.addViolation(fmt.Sprintf("%v returns the vector %v, after the client had been shown, or asked for, %v", o.recordID(), o.seen, promised), o)
+	j.monotonicReads.NumChecked++
+	if !o.responseVector.Covers(promised) {
+		j.monotonicReads.addViolation(fmt.Sprintf("%v returns the vector %v, after the client had been shown, or asked for, %v", o.recordID(), o.responseVector, promised), o)
 		return
 	}
 	if o.isRead() {
-		j.checkPromised(&j.monotonicReads, o, promised, "what the client was shown before")
+		j.checkReadReflects(&j.monotonicReads, o, promised, "what the client was shown before")
 	}
 }
 
 // checkReadReflects checks that the read o reflects every write that the version vector promised covers, whatever
 // vector the response itself carries.
-func (j *checker) checkPromised(p *Property, o *operation, promised crdt.Vector, what string) {
-	if f := j.checkRead(o, promised); f != nil && !f.premature {
-		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.ops, o)...)
+func (j *checker) checkReadReflects(p *Property, o *operation, promised crdt.Vector, what string) {
+	if f := j.checkRead(o, promised); f != nil && !f.showsUnsentWrite {
+		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.citedOps, o)...)
 	}
 }
 
@@ -149,4 +149,4 @@ func (o *operation) minVector() crdt.Vector {
 	return v
 }
 
-func (o *operation) recordID() cellID { return cellID{o.Class, o.Key, ""} }
+func (o *operation) recordID() valueID { return valueID{o.Class, o.Key, ""} }

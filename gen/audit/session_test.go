@@ -20,7 +20,7 @@ func TestCheck_PermitsOlderReadsAfterDiskLoss(t *testing.T) {
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"%s"}}`
 	for _, shown := range []string{"", "us=0"} {
 		for _, lost := range []bool{true, false} {
-			state := &State{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 1}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return lost }}
+			state := &FinalState{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 1}, Epochs: map[string]uint32{"us": 5}, LogMayBeTruncated: func(crdt.Origin) bool { return lost }}
 			if accused := checkSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused == lost {
 				t.Errorf("disks lost %t, shown %q: accused %t", lost, shown, accused)
 			}
@@ -32,7 +32,7 @@ func TestCheck_PermitsOlderReadsAfterDiskLoss(t *testing.T) {
 func TestCheck_PermitsAnEmptyLog(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"read","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"eu=3,us=2"}}
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
-	state := &State{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 3}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return true }}
+	state := &FinalState{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 3}, Epochs: map[string]uint32{"us": 5}, LogMayBeTruncated: func(crdt.Origin) bool { return true }}
 	if accused := checkSessions(t, lines, state); accused > 0 {
 		t.Errorf("%d responses are reported as violations", accused)
 	}
@@ -45,12 +45,12 @@ func TestCheck_KeepsEntriesThatPeersHaveShown(t *testing.T) {
 {"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	for _, end := range []string{"2", "9"} { // eu may acknowledge its write only after the loss
-		j := read(t, strings.Replace(lines, "%s", end, 1), &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
-		j.bar = progress.Start(io.Discard, "operations", len(j.ops))
-		defer j.bar.End()
+		j := read(t, strings.Replace(lines, "%s", end, 1), &FinalState{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, LogMayBeTruncated: func(log crdt.Origin) bool { return log == us }})
+		j.progressBar = progress.Start(io.Discard, "operations", len(j.ops))
+		defer j.progressBar.End()
 		j.checkSessions()
-		if j.checkCausality(); j.causality.Violated+j.monotonicReads.Violated > 0 {
-			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causality.Violated, j.monotonicReads.Violated)
+		if j.checkCausality(); j.causality.NumViolations+j.monotonicReads.NumViolations > 0 {
+			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causality.NumViolations, j.monotonicReads.NumViolations)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func TestCheck_KeepsEntriesThatPeersHaveShown(t *testing.T) {
 func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
 	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, ServedBy: "us", Response: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
 	ops, err := parseHistory(&history.History{Records: records})
-	if want := (entryID{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].logHead != want {
+	if want := (entryID{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].servingLogHead != want {
 		t.Errorf("the write is at %v, %v", ops, err)
 	}
 }
@@ -72,7 +72,7 @@ func TestCheck_PermitsEntriesMissingUntilARestore(t *testing.T) {
 {"i":4,"session":1,"class":"counter","key":"a","op":"read","min":"us=2","start":7,"end":8,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"us=1,us=5.1"}}`
 	us, next := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "us", Epoch: 5}
 	for _, shown := range []string{"1", "2"} { // by eu, before us lost its disks
-		state := &State{Vector: crdt.Vector{us: 2, next: 1}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return true }}
+		state := &FinalState{Vector: crdt.Vector{us: 2, next: 1}, Epochs: map[string]uint32{"us": 5}, LogMayBeTruncated: func(crdt.Origin) bool { return true }}
 		if accused := checkSessions(t, strings.Replace(lines, "%s", shown, 1), state) > 0; accused != (shown == "2") {
 			t.Errorf("eu had shown entry %s: accused %t", shown, accused)
 		}
@@ -85,7 +85,7 @@ func TestCheck_PermitsMinVectorsFromBeforeARestore(t *testing.T) {
 {"i":2,"session":1,"class":"counter","key":"b","op":"read","min":"us=2","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=2"}}
 {"i":3,"session":2,"class":"counter","key":"b","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=1"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	state := &State{Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return true }}
+	state := &FinalState{Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, LogMayBeTruncated: func(crdt.Origin) bool { return true }}
 	if accused := checkSessions(t, lines, state); accused > 0 {
 		t.Errorf("%d responses are reported as violations", accused)
 	}
@@ -98,13 +98,13 @@ func TestCheck_PermitsRolledBackWrites(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	for _, ack := range []string{"local", "peer"} {
 		for _, lost := range []bool{true, false} {
-			state := &State{
-				Regions: []string{"us"}, Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return lost },
+			state := &FinalState{
+				Regions: []string{"us"}, Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, LogMayBeTruncated: func(crdt.Origin) bool { return lost },
 				FinalReads: []FinalRead{{Region: "us", Class: workload.Counter, Key: "a", body: responseBody{Value: json.RawMessage("2")}}},
 			}
 			j := read(t, strings.Replace(lines, "%s", ack, 1), state)
 			j.checkFinalState()
-			if accused := j.finalProperty(workload.Counter).Violated > 0; accused != (!lost || ack == "peer") {
+			if accused := j.finalStateProperty(workload.Counter).NumViolations > 0; accused != (!lost || ack == "peer") {
 				t.Errorf("disks lost %t, acknowledged by %s: accused %t", lost, ack, accused)
 			}
 		}
@@ -119,13 +119,13 @@ func TestCheck_PermitsReadsOfRolledBackWrites(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	for _, epoch := range []uint32{1, 5} { // the log may have ended since
 		for _, lost := range []bool{true, false} {
-			state := &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": epoch}, Lost: func(crdt.Origin) bool { return lost }}
+			state := &FinalState{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": epoch}, LogMayBeTruncated: func(crdt.Origin) bool { return lost }}
 			j := read(t, lines, state)
-			j.bar = progress.Start(io.Discard, "operations", len(j.ops))
+			j.progressBar = progress.Start(io.Discard, "operations", len(j.ops))
 			j.checkSessions()
 			j.checkCausality()
-			j.bar.End()
-			if back, causes := j.monotonicReads.Violated > 0, j.causality.Violated > 0; back == lost || causes == lost {
+			j.progressBar.End()
+			if back, causes := j.monotonicReads.NumViolations > 0, j.causality.NumViolations > 0; back == lost || causes == lost {
 				t.Errorf("epoch %d, disks lost %t: accused of less than before %t, of an effect before its cause %t", epoch, lost, back, causes)
 			}
 		}
@@ -133,17 +133,17 @@ func TestCheck_PermitsReadsOfRolledBackWrites(t *testing.T) {
 }
 
 // checkSessions returns how many responses violate monotonic reads.
-func checkSessions(t *testing.T, lines string, state *State) int {
+func checkSessions(t *testing.T, lines string, state *FinalState) int {
 	t.Helper()
 	j := read(t, lines, state)
-	j.bar = progress.Start(io.Discard, "operations", len(j.ops))
-	defer j.bar.End()
+	j.progressBar = progress.Start(io.Discard, "operations", len(j.ops))
+	defer j.progressBar.End()
 	j.checkSessions()
-	return j.monotonicReads.Violated
+	return j.monotonicReads.NumViolations
 }
 
 // read prepares to check the records of a history.
-func read(t *testing.T, lines string, state *State) *checker {
+func read(t *testing.T, lines string, state *FinalState) *checker {
 	t.Helper()
 	h := &history.History{}
 	for line := range strings.Lines(lines) {

@@ -50,11 +50,11 @@ func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if report.Violated() > 0 {
+	if report.NumViolations() > 0 {
 		t.Error("the regions are inconsistent with the responses")
 	}
 	for _, p := range report.Properties {
-		if p.Checked == 0 {
+		if p.NumChecked == 0 {
 			t.Errorf("%s: nothing was checked", p.Name)
 		}
 	}
@@ -115,8 +115,8 @@ func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	}
 	for _, p := range report.Properties {
 		want := p.Name == "counters" || p.Name == "books"
-		if (p.Violated > 0) != want {
-			t.Errorf("%s: %d violations after increments that nobody recorded, want some: %t", p.Name, p.Violated, want)
+		if (p.NumViolations > 0) != want {
+			t.Errorf("%s: %d violations after increments that nobody recorded, want some: %t", p.Name, p.NumViolations, want)
 		}
 	}
 }
@@ -194,7 +194,7 @@ func harm(ctx context.Context, world *chaos.World) error {
 
 func checkHistory(t *testing.T, s *stack.Stack, h *history.History, wait time.Duration) (*audit.Report, error) {
 	t.Helper()
-	state, err := audit.Read(t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology()), Wait: wait})
+	state, err := audit.ReadFinalState(t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology()), ConvergenceTimeout: wait})
 	if err != nil {
 		return nil, err
 	}

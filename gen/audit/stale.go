@@ -6,17 +6,17 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Stale returns the reads that satisfy wanted and miss a write covered by the vector required, regardless of the
+// StaleReads returns the reads that satisfy wanted and miss a write covered by the vector required, regardless of the
 // vectors in their responses.
-func Stale(h *history.History, required crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
+func StaleReads(h *history.History, required crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
 	ops, err := parseHistory(h)
 	if err != nil {
 		return nil, err
 	}
-	j := &checker{cells: newCells(ops, UsualSkew)}
+	j := &checker{writeIndex: newWriteIndex(ops, UsualClockSkew)}
 	for _, o := range ops {
-		if o.isRead() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
-			if f := j.checkRead(o, required); f != nil && !f.premature {
+		if o.isRead() && o.succeeded() && o.Class != workload.Handle && wanted(o.Record) {
+			if f := j.checkRead(o, required); f != nil && !f.showsUnsentWrite {
 				stale = append(stale, o.Record)
 			}
 		}

@@ -14,14 +14,14 @@ import (
 
 // UsualClockSkew is the value of FinalState.MaxClockSkew when all clocks are correct. It allows for the error with
 // which regions estimate each other's clocks over slow links.
-const UsualSkew = time.Second
+const UsualClockSkew = time.Second
 
 // UnboundedClockSkew is a value of FinalState.MaxClockSkew that in effect disables the checks of expiry times. It is
 // for runs in which those times are not guaranteed, such as with an older build or a de-registered region.
-const AnySkew = 24 * time.Hour
+const UnboundedClockSkew = 24 * time.Hour
 
-// State is the final state of the regions after they have converged.
-type State struct {
+// FinalState is the final state of the regions after they have converged.
+type FinalState struct {
 	Regions    []string
 	Vector     crdt.Vector // the version vector that all regions have applied
 	FinalReads []FinalRead // one read of each record of the history from each region
@@ -31,31 +31,31 @@ type State struct {
 	// LogMayBeTruncated reports whether a log may have lost its last entries with its region's disks, the only
 	// permitted cause of a lost write. If the function is nil, disk losses are inferred from the regions' event counts
 	// (Ledgers).
-	Lost func(crdt.Origin) bool
+	LogMayBeTruncated func(crdt.Origin) bool
 
 	// HasWitness is true if the deployment has a witness (a voter without data). One of two regions may then accept
 	// claims of handles (unique names) while the other is unreachable.
-	Witness bool
+	HasWitness bool
 
 	// SkipHandleChecks is true if a fault suspended the guarantees for handles (unique names) at some time. Operations
 	// on handles and their event counts are then not checked.
-	SkipHandles bool
-	// Shared is true if clients outside the history wrote or erased other keys, so that the ledgers may count more
+	SkipHandleChecks bool
+	// HasOtherWriters is true if clients outside the history wrote or erased other keys, so that the ledgers may count more
 	// events than the history explains.
-	Shared bool
+	HasOtherWriters bool
 
 	// ReservedHandles lists the handles (unique names) that are still reserved for an unfinished batch. Each is a
 	// violation.
-	Reserved []string
+	ReservedHandles []string
 
 	// ReadStart and ReadEnd bound the time during which the final state was read.
-	From, To time.Time
+	ReadStart, ReadEnd time.Time
 
-	// Skew is the largest possible difference between the clock by which a region expires records and the clock of the
+	// MaxClockSkew is the largest possible difference between the clock by which a region expires records and the clock of the
 	// history.
-	Skew time.Duration
+	MaxClockSkew time.Duration
 
-	byKey map[cellID][]*FinalRead
+	readsByRecord map[valueID][]*FinalRead
 }
 
 // FinalRead is a region's response to a read of one record after the run.
@@ -77,25 +77,25 @@ func NewFinalRead(region string, class workload.DataClass, key string, status in
 }
 
 // describeRecord formats the final value of a record in each region.
-func (s *State) describeRecord(class workload.DataClass, key string) string {
-	if s.byKey == nil {
-		s.byKey = map[cellID][]*FinalRead{}
+func (s *FinalState) describeRecord(class workload.DataClass, key string) string {
+	if s.readsByRecord == nil {
+		s.readsByRecord = map[valueID][]*FinalRead{}
 		for i := range s.FinalReads {
 			a := &s.FinalReads[i]
-			at := cellID{a.Class, a.Key, ""}
-			s.byKey[at] = append(s.byKey[at], a)
+			at := valueID{a.Class, a.Key, ""}
+			s.readsByRecord[at] = append(s.readsByRecord[at], a)
 		}
 	}
 	var parts []string
-	for _, a := range s.byKey[cellID{class, key, ""}] {
-		parts = append(parts, a.Region+"="+a.text())
+	for _, a := range s.readsByRecord[valueID{class, key, ""}] {
+		parts = append(parts, a.Region+"="+a.formatValue())
 	}
 	return strings.Join(parts, " ")
 }
 
-func (a *FinalRead) text() string {
+func (a *FinalRead) formatValue() string {
 	if a.Status == http.StatusNotFound {
 		return "nothing"
 	}
-	return rulesOf(a.Class).format(&a.body)
+	return rulesOf(a.Class).formatResponse(&a.body)
 }

@@ -7,63 +7,63 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-func splitTag(all *cells, o *operation) {
-	all.cellFor(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.AddTag})
+func indexTagWrite(all *writeIndex, o *operation) {
+	all.historyFor(o, o.requestBody.Tag).append(&valueWrite{operation: o, setsValue: o.Kind == workload.AddTag})
 }
 
 func removesTag(o *operation) bool { return o.Kind == workload.RemoveTag }
 
 // observedTagsOrWords returns an observedValue for each tag of a set, or each word of a text, in the response.
-func memberViews(a *responseBody) (map[string]cellView, error) {
-	views := map[string]cellView{}
+func observedTagsOrWords(a *responseBody) (map[string]observedValue, error) {
+	views := map[string]observedValue{}
 	for _, member := range slices.Concat(a.Tags, workload.SplitWords(a.Text)) {
-		if views[member].set {
+		if views[member].present {
 			return nil, fmt.Errorf("shows %q twice", member)
 		}
-		views[member] = cellView{set: true}
+		views[member] = observedValue{present: true}
 	}
 	return views, nil
 }
 
-// checkTag checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
+// checkAddWins checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
 // observed.
-func (c *cell) checkTag(v cellView) *mismatch {
-	if v.set {
-		return c.checkPresent(v)
+func (c *valueHistory) checkAddWins(v observedValue) *mismatch {
+	if v.present {
+		return c.checkPresenceAllowed(v)
 	}
-	for origin := range c.logs {
+	for origin := range c.ackedWritesByLog {
 		// Of each log's additions that the response must reflect, only the last matters, because it supersedes the
 		// earlier ones.
-		if add := c.latest(origin, v.vector, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
-			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", ops: []*operation{add.operation}}
+		if add := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isSet); add != nil && !c.mayBeRemoved(add, v) {
+			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", citedOps: []*operation{add.operation}}
 		}
 	}
 	return nil
 }
 
-func (c *cell) checkPresent(v cellView) *mismatch {
+func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- {
 		add := c.writes[i]
 		switch {
-		case !add.sets:
+		case !add.setsValue:
 			continue
-		case add.StartNanos >= v.sentBefore:
+		case add.StartNanos >= v.writesSentBefore:
 			if wrong == nil {
-				wrong = &mismatch{premature: true, text: "shows it before it was added", ops: []*operation{add.operation}}
+				wrong = &mismatch{showsUnsentWrite: true, text: "shows it before it was added", citedOps: []*operation{add.operation}}
 			}
 			continue
 		case add.outcomeUnknown():
 			return nil
 		}
-		removal := c.removedBy(add, v)
+		removal := c.findRemovalOf(add, v)
 		if removal == nil {
 			return nil
 		}
-		if wrong == nil || wrong.premature {
+		if wrong == nil || wrong.showsUnsentWrite {
 			wrong = &mismatch{
-				text: "shows it, though it claims to have seen that every add of it was removed: it is back",
-				ops:  []*operation{add.operation, removal.operation},
+				text:     "shows it, though it claims to have seen that every add of it was removed: it is back",
+				citedOps: []*operation{add.operation, removal.operation},
 			}
 		}
 	}
@@ -74,9 +74,9 @@ func (c *cell) checkPresent(v cellView) *mismatch {
 }
 
 // findRemovalOf returns a removal that observed the write add and that the response must reflect, or nil.
-func (c *cell) removedBy(add *write, v cellView) *write {
-	for origin := range c.logs {
-		if r := c.latest(origin, v.vector, (*write).isRemoval); r != nil && r.mustHaveSeen(add) {
+func (c *valueHistory) findRemovalOf(add *valueWrite, v observedValue) *valueWrite {
+	for origin := range c.ackedWritesByLog {
+		if r := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isRemoval); r != nil && r.mustHaveSeen(add) {
 			return r
 		}
 	}
@@ -85,8 +85,8 @@ func (c *cell) removedBy(add *write, v cellView) *write {
 
 // mayBeRemoved reports whether a removal that was sent before the response may have observed, and so undone, the write
 // add.
-func (c *cell) mayBeRemoved(add *write, v cellView) bool {
-	return slices.ContainsFunc(c.writes, func(r *write) bool {
-		return !r.sets && r.StartNanos < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))
+func (c *valueHistory) mayBeRemoved(add *valueWrite, v observedValue) bool {
+	return slices.ContainsFunc(c.writes, func(r *valueWrite) bool {
+		return !r.setsValue && r.StartNanos < v.writesSentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))
 	})
 }

@@ -24,22 +24,22 @@ var exampleHistories string // the example histories; the head of the file expla
 // exampleLine is one line of an example history: a request and its alternative responses.
 type exampleLine struct {
 	request  string
-	variants []variant
+	variants []responseVariant
 }
 
-// variant is one alternative response, which is either correct or has a planted fault.
-type variant struct {
-	response string
-	fault    string   // a description of the fault; "" for a correct response
-	breaks   []string // the names of the properties that must report the fault
+// responseVariant is one alternative response, which is either correct or has a planted fault.
+type responseVariant struct {
+	response           string
+	fault              string   // a description of the fault; "" for a correct response
+	violatedProperties []string // the names of the properties that must report the fault
 }
 
 // testCase is an example history in which one request gets a chosen alternative response, and all other requests get
 // their default (first) response.
 type testCase struct {
-	lines      []exampleLine
-	variedLine int
-	variant
+	lines            []exampleLine
+	variantLineIndex int
+	responseVariant
 }
 
 // parseTestCases returns a test case for each variant in the example histories of text.
@@ -55,9 +55,9 @@ func parseTestCases(text string) (all []testCase) {
 			if asked != "or" && asked != "not" {
 				story = append(story, exampleLine{request: asked})
 			}
-			v, last := variant{response: response}, &story[len(story)-1]
+			v, last := responseVariant{response: response}, &story[len(story)-1]
 			if breaks, fault, wrong := strings.Cut(note, ": "); wrong {
-				v.fault, v.breaks = fault, strings.Split(breaks, ", ")
+				v.fault, v.violatedProperties = fault, strings.Split(breaks, ", ")
 			}
 			last.variants = append(last.variants, v)
 		}
@@ -75,16 +75,16 @@ func parseTestCases(text string) (all []testCase) {
 // fixture is a history and the final state of the regions.
 type fixture struct {
 	history history.History
-	state   State
+	state   FinalState
 }
 
 // build constructs the history and the final state of the test case.
 func (t testCase) build() (*fixture, error) {
-	sc := &fixture{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
-	sc.state.From, sc.state.To = time.Time{}.Add(exampleEnd), time.Time{}.Add(exampleEnd)
+	sc := &fixture{state: FinalState{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
+	sc.state.ReadStart, sc.state.ReadEnd = time.Time{}.Add(exampleEndTime), time.Time{}.Add(exampleEndTime)
 	for i, l := range t.lines {
 		response := l.variants[0].response
-		if i == t.variedLine {
+		if i == t.variantLineIndex {
 			response = t.response
 		}
 		words := append(strings.SplitN(l.request, " ", 5), "", "", "")
@@ -95,7 +95,7 @@ func (t testCase) build() (*fixture, error) {
 		case "books":
 			do = sc.setLedger
 		case "reserved":
-			do = func(_ []string, names string) error { sc.state.Reserved = strings.Fields(names); return nil }
+			do = func(_ []string, names string) error { sc.state.ReservedHandles = strings.Fields(names); return nil }
 		}
 		if err := do(words, response); err != nil {
 			return nil, fmt.Errorf("%s -> %s: %w", l.request, response, err)
@@ -104,8 +104,8 @@ func (t testCase) build() (*fixture, error) {
 	return sc, nil
 }
 
-// exampleEnd is the time at which an example history ends, and with it the operations that are still in flight.
-const exampleEnd = 1000
+// exampleEndTime is the time at which an example history ends, and with it the operations that are still in flight.
+const exampleEndTime = 1000
 
 // addOperation appends an operation that starts after the previous one has ended.
 func (sc *fixture) addOperation(words []string, response string) error {
@@ -117,10 +117,10 @@ func (sc *fixture) addOperation(words []string, response string) error {
 		return err
 	}
 	if strings.HasSuffix(words[0], "~") {
-		r.EndNanos = exampleEnd
+		r.EndNanos = exampleEndTime
 	}
 	if words[2] == workload.Tags.String() && strings.HasPrefix(words[4], "[") {
-		r.BatchLines = parseLines(r.Kind, words[4])
+		r.BatchLines = parseBatchLines(r.Kind, words[4])
 	} else if r.Kind == workload.Read {
 		r.MinVector = words[4]
 	} else {
@@ -138,9 +138,9 @@ func (sc *fixture) addOperation(words []string, response string) error {
 	return nil
 }
 
-// parseLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
+// parseBatchLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
 // such as "[tags handle]".
-func parseLines(kind workload.OpKind, text string) (lines []workload.BatchLine) {
+func parseBatchLines(kind workload.OpKind, text string) (lines []workload.BatchLine) {
 	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
 		op, arg, _ := strings.Cut(word, ":")
 		l := workload.BatchLine{Op: strings.TrimSuffix(op, "/if"), Key: "a"}

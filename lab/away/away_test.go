@@ -17,7 +17,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 func flawless() *experiment.CheckResult {
 	j := &experiment.CheckResult{}
 	for _, name := range []string{"counters", "tags", "registers", "handles"} {
-		j.Properties = append(j.Properties, audit.Property{Name: name, Checked: 10})
+		j.Properties = append(j.Properties, audit.Property{Name: name, NumChecked: 10})
 	}
 	return j
 }

@@ -58,7 +58,7 @@ func (s *stage) write(at ...gen.Endpoint) {
 // check compares the history, changed or not, with the regions.
 func (s *stage) check(h *history.History) *audit.Report {
 	s.t.Helper()
-	state, err := audit.Read(s.t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology), Wait: time.Minute})
+	state, err := audit.ReadFinalState(s.t.Context(), audit.Config{History: h, Regions: gen.RegionEndpoints(s.Topology), ConvergenceTimeout: time.Minute})
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -92,9 +92,9 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 		t.Fatal(err)
 	}
 	report := s.check(h)
-	if report.Violated() > 0 || len(report.LostWrites) < 100 {
+	if report.NumViolations() > 0 || len(report.LostWrites) < 100 {
 		report.Print(t.Output())
-		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.Violated(), len(report.LostWrites))
+		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.NumViolations(), len(report.LostWrites))
 	}
 	for _, g := range report.LostWrites {
 		if g.ServedBy != "eu" || g.Age < 0 || g.Age > 2*time.Second {
@@ -104,7 +104,7 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 	for i := range h.Records {
 		h.Records[i].AckLevel = ackPeer
 	}
-	if report := s.check(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
-		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.LostWrites))
+	if report := s.check(h); report.NumViolations() < 100 || len(report.LostWrites) > 0 {
+		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.NumViolations(), len(report.LostWrites))
 	}
 }

@@ -200,7 +200,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		f.HistoryCheck.AddPropertyRows(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").NumChecked)
 		f.addAssertions(r.AssertionGroup("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
@@ -217,7 +217,7 @@ func (f *FailbackResult) addAssertions(of report.AssertionGroup) {
 	of.InSummary().AssertTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
 	of.AssertTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
 	left := f.HistoryCheck.SumProperties("counters", "tags", "registers")
-	of.InSummary().Assert(left.Violated == 0 && left.Checked > left.Unknown, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
+	of.InSummary().Assert(left.NumViolations == 0 && left.NumChecked > left.NumUnknownOutcome, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.NumViolations, left.NumChecked, left.NumUnknownOutcome)
 	of.Assert(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
 	of.AssertConverged(f.HistoryCheck.StateDifference)
 }

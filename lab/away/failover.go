@@ -178,8 +178,8 @@ func (f *FailoverResult) addAssertions(of report.AssertionGroup, gaps trend.Summ
 	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
 	c := f.HistoryCheck.SumProperties("counters")
-	of.InSummary().ForDataClass(workload.Counter).Assert(c.Violated == 0 && c.Checked > c.Unknown, "no acknowledged increment is lost, and none counts twice",
-		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unknown)
+	of.InSummary().ForDataClass(workload.Counter).Assert(c.NumViolations == 0 && c.NumChecked > c.NumUnknownOutcome, "no acknowledged increment is lost, and none counts twice",
+		"%d counters wrong after %d writes, %d with unknown outcome", c.NumViolations, c.NumChecked, c.NumUnknownOutcome)
 	f.HistoryCheck.AssertNoViolations(of)
 	of.Assert(f.HistoryCheck.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "so is a planted write of every class"))
 	of.AssertConverged(f.HistoryCheck.StateDifference)

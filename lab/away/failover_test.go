@@ -34,10 +34,10 @@ func TestFailover_Claims(t *testing.T) {
 			f.Rounds[2].LongestResponseGap = 3 * time.Second
 		}},
 		{always, func(f *FailoverResult) { f.Rounds[1].LongestResponseGap = 6 * time.Second }},
-		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Violated = 1 }},
-		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Checked = 0 }},
-		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].Inconclusive = []string{"one"} }},
-		{counts, func(f *FailoverResult) { f.HistoryCheck.Properties[0].Unknown = 100 }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].NumViolations = 1 }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].NumChecked = 0 }},
+		{noViolation, func(f *FailoverResult) { f.HistoryCheck.Properties[1].InconclusiveChecks = []string{"one"} }},
+		{counts, func(f *FailoverResult) { f.HistoryCheck.Properties[0].NumUnknownOutcome = 100 }},
 		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.HistoryCheck.SelfTestFailure = "a lost increment" }},
 		{"all regions converge", func(f *FailoverResult) { f.HistoryCheck.StateDifference = "they differ" }},
 	} {
@@ -46,7 +46,7 @@ func TestFailover_Claims(t *testing.T) {
 		reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
-	f.HistoryCheck.Properties[0].Violated = 1
+	f.HistoryCheck.Properties[0].NumViolations = 1
 	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+noViolation)
 }
 

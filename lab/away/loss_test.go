@@ -30,7 +30,7 @@ func TestLoss_Claims(t *testing.T) {
 		spoil func(*LossResult)
 		want  []string
 	}{
-		{func(f *LossResult) { f.HistoryCheck.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *LossResult) { f.HistoryCheck.Properties[1].NumViolations = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
 		{func(f *LossResult) { f.Rounds[0].LogComparison.Missing = 1 }, []string{entries}},
 		{func(f *LossResult) { f.Rounds[0].LogComparison.Changed = 1 }, []string{entries}},
 		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Missing = 0 }, []string{madeUp}},

@@ -144,8 +144,8 @@ func (f *OwnershipResult) addAssertions(of report.AssertionGroup) {
 		of.AssertTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	handles := f.HistoryCheck.SumProperties("handles")
-	of.Assert(handles.Checked > handles.Unknown && handles.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
-		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.Violated, f.HandleCount, handles.Checked, handles.Unknown)
+	of.Assert(handles.NumChecked > handles.NumUnknownOutcome && handles.NumViolations == 0, "the history of every handle is linearizable, and none has two claimants",
+		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.NumViolations, f.HandleCount, handles.NumChecked, handles.NumUnknownOutcome)
 	of.AssertConverged(f.HistoryCheck.StateDifference)
 }
 

@@ -31,9 +31,9 @@ func TestOwnership_Claims(t *testing.T) {
 		}},
 		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestResponseGap = 11 * time.Second }},
 		{"when a region is stopped, no client waits for more than 1 s", func(f *OwnershipResult) { f.Rounds[5].MaxLatency = 2 * time.Second }},
-		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Violated = 1 }},
-		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Inconclusive = []string{"one"} }},
-		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].Checked = 0 }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].NumViolations = 1 }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].InconclusiveChecks = []string{"one"} }},
+		{linearizable, func(f *OwnershipResult) { f.HistoryCheck.Properties[3].NumChecked = 0 }},
 		{"all regions converge", func(f *OwnershipResult) { f.HistoryCheck.StateDifference = "they differ" }},
 	} {
 		f := owners()

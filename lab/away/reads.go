@@ -75,7 +75,7 @@ func (f *FailbackResult) countReads(h *history.History) (RecoveryReadStats, erro
 			at(x).NoResponse++
 		}
 	}
-	stale, err := audit.Stale(h, f.catchUpTarget, func(x *history.Record) bool { return reader(x) && x.ServedBy == victimRegion })
+	stale, err := audit.StaleReads(h, f.catchUpTarget, func(x *history.Record) bool { return reader(x) && x.ServedBy == victimRegion })
 	for _, x := range stale {
 		at(x).Stale++
 		r.StaleByClass[x.Class]++

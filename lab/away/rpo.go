@@ -132,7 +132,7 @@ func lossRecord(findings []*LossResult) *report.Record {
 		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
 		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
 		f.HistoryCheck.AddPropertyRows(&properties, f.Fault)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").Checked)
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").NumChecked)
 		f.addAssertions(r.AssertionGroup(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}
@@ -160,7 +160,7 @@ func (f *LossResult) addAssertions(of report.AssertionGroup) {
 		}
 	}
 	left := f.HistoryCheck.SumProperties("counters", "tags", "registers", "handles")
-	of.InSummary().Assert(left.Violated == 0 && left.Checked > left.Unknown, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unknown)
+	of.InSummary().Assert(left.NumViolations == 0 && left.NumChecked > left.NumUnknownOutcome, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.NumViolations, left.NumChecked, left.NumUnknownOutcome)
 	f.assertEntriesSurvived(of)
 	of.Assert(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Assert(f.UncoveredCaseCount == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.UncoveredCaseCount)
@@ -200,6 +200,6 @@ func (f *LossResult) assertRPO(of report.AssertionGroup, k WriteKind) {
 		of.AssertTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	wrong := f.HistoryCheck.SumProperties(audit.PropertyOf(k.Class)).Violated
+	wrong := f.HistoryCheck.SumProperties(audit.PropertyNameOf(k.Class)).NumViolations
 	of.Assert(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }

@@ -118,21 +118,21 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 		}
 	}
 	w.Logf("comparing %d operations with what the regions hold", len(h.Records))
-	state, err := audit.Read(ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology), Wait: convergenceTimeout})
+	state, err := audit.ReadFinalState(ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology), ConvergenceTimeout: convergenceTimeout})
 	if err != nil {
 		return nil, err
 	}
-	state.Witness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
-	state.Skew, state.Shared = state.Skew+w.ExtraExpirySkew, w.HasOtherWriters
+	state.HasWitness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
+	state.MaxClockSkew, state.HasOtherWriters = state.MaxClockSkew+w.ExtraExpirySkew, w.HasOtherWriters
 	if w.RegionsLosingDisks != nil {
-		state.Lost = func(log crdt.Origin) bool { return w.RegionsLosingDisks[log.Region] }
+		state.LogMayBeTruncated = func(log crdt.Origin) bool { return w.RegionsLosingDisks[log.Region] }
 	}
 	found, err := audit.Check(h, state, nil)
 	if err != nil {
 		return nil, err
 	}
 	j.Report = *found
-	if err := audit.CheckPlanted(h, state); err != nil {
+	if err := audit.CheckDetectsPlantedFaults(h, state); err != nil {
 		j.SelfTestFailure = err.Error()
 	}
 	return j, ctx.Err()
@@ -144,8 +144,8 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
 			if p.Name == name {
-				sum.Checked, sum.Unknown = sum.Checked+p.Checked, sum.Unknown+p.Unknown
-				sum.Violated += p.Violated + len(p.Inconclusive)
+				sum.NumChecked, sum.NumUnknownOutcome = sum.NumChecked+p.NumChecked, sum.NumUnknownOutcome+p.NumUnknownOutcome
+				sum.NumViolations += p.NumViolations + len(p.InconclusiveChecks)
 			}
 		}
 	}
@@ -156,18 +156,18 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 func (j *CheckResult) AssertNoViolations(of report.AssertionGroup) {
 	var open []string
 	for _, p := range j.Properties {
-		if p.Checked == 0 || len(p.Inconclusive) > 0 {
+		if p.NumChecked == 0 || len(p.InconclusiveChecks) > 0 {
 			open = append(open, p.Name)
 		}
 	}
-	found := fmt.Sprintf("%d violations of %d properties in %d operations", j.Violated(), len(j.Properties), j.Operations)
+	found := fmt.Sprintf("%d violations of %d properties in %d operations", j.NumViolations(), len(j.Properties), j.Operations)
 	if j.HistoryDir != "" {
 		found += "; the operations that prove them are among the figures, and all of them in " + j.HistoryDir
 	}
 	if len(open) > 0 {
 		found += ", inconclusive: " + strings.Join(open, ", ")
 	}
-	of.Assert(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
+	of.Assert(j.NumViolations() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
 }
 
 // PropertiesTable returns an empty table for CheckResult.AddPropertyRows. column is the heading of its first column.
@@ -181,6 +181,6 @@ func PropertiesTable(column string) report.Table {
 // AddPropertyRows adds a row for each checked consistency property to the table t, which must come from PropertiesTable.
 func (j *CheckResult) AddPropertyRows(t *report.Table, of any) {
 	for _, p := range j.Properties {
-		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unknown, len(p.Inconclusive), p.Violated)
+		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.NumChecked, p.CountUnit), p.NumUnknownOutcome, len(p.InconclusiveChecks), p.NumViolations)
 	}
 }

@@ -29,7 +29,7 @@ type World struct {
 	Regions            map[string]*client.Client // direct client for each region, bypassing routers and simulated links
 	Databases          Databases                 // direct database access; nil with the flag -running, which must not touch the user's databases
 	RegionsLosingDisks map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them from the regions' write counts
-	ExtraExpirySkew    time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualSkew
+	ExtraExpirySkew    time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualClockSkew
 	HasOtherWriters    bool                      // whether clients outside the recorded history also write or erase
 	HistoryDir         string                    // directory for the recorded history; temporary if empty
 }

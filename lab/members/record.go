@@ -35,7 +35,7 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 		}
 		one.HistoryCheck.AddPropertyRows(&properties, name)
 		writes := one.HistoryCheck.SumProperties("counters", "tags", "registers")
-		r.AcknowledgedWrites += uint64(writes.Checked - writes.Unknown)
+		r.AcknowledgedWrites += uint64(writes.NumChecked - writes.NumUnknownOutcome)
 		one.addAssertions(r.AssertionGroup("round " + name + ": "))
 	}
 	assertLatency(r.AssertionGroup(""), rounds)
@@ -57,8 +57,8 @@ func (r *Round) addAssertions(of report.AssertionGroup) {
 	}
 	of.InSummary().Assert(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
 	handles := r.HistoryCheck.SumProperties("handles")
-	of.InSummary().ForDataClass(workload.Handle).Assert(handles.Violated == 0 && handles.Checked > handles.Unknown, "no handle has two claimants",
-		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
+	of.InSummary().ForDataClass(workload.Handle).Assert(handles.NumViolations == 0 && handles.NumChecked > handles.NumUnknownOutcome, "no handle has two claimants",
+		"%d of them are wrong or inconclusive after %d operations", handles.NumViolations, handles.NumChecked)
 }
 
 // assertLatency asserts that membership changes neither slow down nor fail local writes, and interrupt writes to handles

@@ -16,7 +16,7 @@ func sound() (changing, still *Round) {
 	of := func(changes bool, took float64) *Round {
 		r := &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
-			r.HistoryCheck.Properties = append(r.HistoryCheck.Properties, audit.Property{Name: name, Checked: 10})
+			r.HistoryCheck.Properties = append(r.HistoryCheck.Properties, audit.Property{Name: name, NumChecked: 10})
 		}
 		for i, what := range []string{"2 regions", "ap is added"} {
 			r.Stages = append(r.Stages, &Stage{
@@ -44,9 +44,9 @@ func TestRecord_Claims(t *testing.T) {
 		spoil func(changing, still *Round)
 		want  []string
 	}{
-		{func(c, _ *Round) { c.HistoryCheck.Properties[1].Violated = 1 }, []string{"round 1: " + noViolation}},
-		{func(_, s *Round) { s.HistoryCheck.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + noViolation}},
-		{func(c, _ *Round) { c.HistoryCheck.Properties[3].Violated = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
+		{func(c, _ *Round) { c.HistoryCheck.Properties[1].NumViolations = 1 }, []string{"round 1: " + noViolation}},
+		{func(_, s *Round) { s.HistoryCheck.Properties[1].NumViolations = 1 }, []string{"round 1, nothing changes: " + noViolation}},
+		{func(c, _ *Round) { c.HistoryCheck.Properties[3].NumViolations = 1 }, []string{"round 1: " + noViolation, "round 1: no handle has two claimants"}},
 		{func(c, _ *Round) { c.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
 		{func(c, _ *Round) { c.HistoryCheck.StateDifference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.WritesAckedByLostRegion = 0 }, []string{"round 1: the lost region had acknowledged writes"}},

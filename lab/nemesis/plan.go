@@ -126,7 +126,7 @@ func (p faultPlan) maxExpirySkew() (most time.Duration) {
 		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if the last word is not a duration
 		switch {
 		case strings.HasPrefix(s.command, membershipCommandPrefix), words[0] == "swap":
-			return audit.AnySkew
+			return audit.UnboundedClockSkew
 		case words[0] == "skew":
 			most = max(most, 3*by.Abs())
 		case words[0] == "latency":

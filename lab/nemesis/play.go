@@ -183,14 +183,14 @@ func (o *runResult) recordIfViolation(err error) error {
 }
 
 func (o *runResult) recordAudit(result *experiment.CheckResult) {
-	o.operations, o.inconclusiveChecks = result.Operations, result.Inconclusive()
+	o.operations, o.inconclusiveChecks = result.Operations, result.NumInconclusive()
 	if result.StateDifference != "" {
 		o.violatedGuarantee, o.violationDetail = "all regions hold the same", result.StateDifference
 		return
 	}
 	for _, p := range result.Properties {
-		if p.Violated > 0 {
-			o.violatedGuarantee, o.violationDetail = p.Promise, p.First[0].Text
+		if p.NumViolations > 0 {
+			o.violatedGuarantee, o.violationDetail = p.Promise, p.FirstViolations[0].Text
 			return
 		}
 	}

@@ -100,7 +100,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig)
 	}
 	w.Logf("%v have collected their garbage while %s was away", serving, l.outageRegion)
 	if err := kill.Heal(ctx); err != nil {
-		return audit.Brokenf("a region serves again", "%s", err.Error())
+		return audit.BrokenPromisef("a region serves again", "%s", err.Error())
 	}
 	_, err = w.AwaitReplication(ctx)
 	return err
@@ -148,7 +148,7 @@ func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, pro
 			return left == "", err
 		})
 		if db.Close(); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			return audit.Brokenf(promise, "after %v %s has rows of %.300s", cleanupTimeout, name, left)
+			return audit.BrokenPromisef(promise, "after %v %s has rows of %.300s", cleanupTimeout, name, left)
 		}
 		if err != nil {
 			return fmt.Errorf("search the tables of %s: %w", name, err)

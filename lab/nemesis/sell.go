@@ -39,7 +39,7 @@ type stockWorkload struct {
 
 // shopStock is one stock (bounded counter) on sale, with the totals that clients have added and bought.
 type shopStock struct {
-	audit.Stock
+	audit.StockChecker
 	maxRestock int64 // the largest number of units that one write adds
 }
 
@@ -55,7 +55,7 @@ func newStockWorkload(w *experiment.World, p faultPlan, folder string) (s *stock
 		requestsInFlight: map[*stockRequest]bool{},
 	}
 	for _, lot := range []int64{4, 30, 150, 2000} {
-		s.stocks = append(s.stocks, &shopStock{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, maxRestock: lot})
+		s.stocks = append(s.stocks, &shopStock{StockChecker: audit.StockChecker{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, maxRestock: lot})
 	}
 	for _, r := range gen.RegionEndpoints(w.Topology) {
 		if s.regions[r.Name], err = r.Client(clientTimeout); err != nil {

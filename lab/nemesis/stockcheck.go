@@ -75,7 +75,7 @@ func awaitOrFail(ctx context.Context, promise string, step func() (waits string,
 		return waits == "", err
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		return audit.Brokenf(promise, "%s", waits)
+		return audit.BrokenPromisef(promise, "%s", waits)
 	}
 	return err
 }
@@ -91,10 +91,10 @@ type stockCheck struct {
 // loss back on sale, sells all units, and checks the balance again.
 func (t *stockCheck) run(ctx context.Context, sum *salesTotals) error {
 	l, err := t.awaitAgreedLevel(ctx)
-	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreezeStock)); err != nil {
+	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozenUnits(l, t.shop.plan.mayFreezeStock)); err != nil {
 		return err
 	}
-	*sum = salesTotals{UnitsSold: t.Taken.Acknowledged(), UnitsFrozen: l.FrozenUnits, UnitsUnfrozen: t.Releasable(l.StockLevel)}
+	*sum = salesTotals{UnitsSold: t.Taken.Acknowledged(), UnitsFrozen: l.FrozenUnits, UnitsUnfrozen: t.ReleasableUnits(l.StockLevel)}
 	if t.MayOversell.Load() {
 		sum.StocksAllowedToOversell = 1
 	}
@@ -126,7 +126,7 @@ func (t *stockCheck) awaitAgreedLevel(ctx context.Context) (l audit.StockLevel, 
 			if err := c.Get(request.Read(region.Stock.String(), t.Key).Path, &l); err != nil {
 				return fmt.Sprintf("%s: %v", name, err), nil
 			}
-			text := fmt.Sprintf("%d left, %d frozen %v", l.UnsoldUnits, l.FrozenUnits, l.FrozenIn)
+			text := fmt.Sprintf("%d left, %d frozen %v", l.UnsoldUnits, l.FrozenUnits, l.FrozenByRegion)
 			said[text] = append(said[text], name)
 		}
 		t.shop.log.Printf("%s: %v", t.Key, said)
@@ -162,12 +162,12 @@ func (t *stockCheck) releaseFrozenUnits(ctx context.Context, counted, onSale int
 		return err
 	}
 	l, err := t.awaitAgreedLevel(ctx)
-	return cmp.Or(err, t.CheckReleased(l.StockLevel, onSale))
+	return cmp.Or(err, t.CheckLevelAfterRelease(l.StockLevel, onSale))
 }
 
 // sellOut buys units in all regions concurrently until each region reports the stock as sold out. It returns the number
 // of units bought.
-func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) {
+func (t *stockCheck) sellOut(ctx context.Context) (sold audit.UnitsByOutcome, err error) {
 	before := t.Taken
 	var regions errgroup.Group
 	for at := range t.world.Regions {

@@ -61,7 +61,7 @@ func (s *stockWorkload) send(ctx context.Context, e *stockRequest) (result stock
 	}
 	defer s.endRequest(e)
 	for _, l := range e.operations {
-		end := l.Begin(l.verb == "add", l.units)
+		end := l.BeginWrite(l.verb == "add", l.units)
 		defer func() { end(result.outcome) }()
 	}
 	r, loses := e.httpRequest(), s.plan.regionsLosingDisks()[e.region]
@@ -80,7 +80,7 @@ func (s *stockWorkload) send(ctx context.Context, e *stockRequest) (result stock
 		}
 	}
 	if result.outcome == audit.Durable && loses && e.ackMode == "local" {
-		result.outcome = audit.Losable
+		result.outcome = audit.AckedButLosable
 	}
 	return result
 }

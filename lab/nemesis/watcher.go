@@ -65,7 +65,7 @@ func certainlyChangesRecord(r history.Record) bool {
 // mayHaveExpiredInFlight reports whether the expiry of a write may have passed before its response. Such a write may change nothing.
 func mayHaveExpiredInFlight(r history.Record, started time.Time) bool {
 	expiry, err := time.Parse(time.RFC3339, r.Expires)
-	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.UsualSkew))
+	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.UsualClockSkew))
 }
 
 // logPositionOf returns the log position of the write r. That is the serving region's own newest position in the version

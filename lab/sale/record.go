@@ -58,7 +58,7 @@ func (f *experimentResults) addAssertions(of report.AssertionGroup) {
 // soldEachUnitOnce reports whether the responses are consistent with every unit being sold exactly once. A purchase without
 // a response may count either way. The argument left is the number of units remaining at the end.
 func (r *saleResult) soldEachUnitOnce(left int64) bool {
-	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.Units{audit.Durable: int64(r.Total.Sold), audit.Unknown: int64(r.Total.NoResponse)}, left) == nil
+	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.UnitsByOutcome{audit.Durable: int64(r.Total.Sold), audit.Unknown: int64(r.Total.NoResponse)}, left) == nil
 }
 
 func (r *saleResult) totalCrossRegionWaits() uint64 {

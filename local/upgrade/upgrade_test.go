@@ -139,7 +139,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 func (w *world) checkHistory(t *testing.T, h *history.History) {
 	t.Helper()
 	w.checkHandlesAvailable(t, h)
-	state, err := audit.Read(w.ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology()), Wait: time.Minute})
+	state, err := audit.ReadFinalState(w.ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology()), ConvergenceTimeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,13 +26,13 @@ func checkHistory(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint)
 	if err != nil {
 		return err
 	}
-	state, err := audit.Read(ctx, audit.Config{
-		History: h, Regions: regions, Wait: cmd.Duration("wait"), Concurrency: cmd.Int("concurrency"), Progress: os.Stderr,
+	state, err := audit.ReadFinalState(ctx, audit.Config{
+		History: h, Regions: regions, ConvergenceTimeout: cmd.Duration("wait"), Concurrency: cmd.Int("concurrency"), Progress: os.Stderr,
 	})
 	if err != nil {
 		return err
 	}
-	state.Skew = cmd.Duration("skew").Abs()
+	state.MaxClockSkew = cmd.Duration("skew").Abs()
 	report, err := audit.Check(h, state, os.Stderr)
 	if err != nil {
 		return err

@@ -130,13 +130,13 @@ func (w *World) lacksQuorum(at string) bool {
 func (w *World) history() *history.History {
 	h := &history.History{Header: history.Header{StartedAt: w.begun}}
 	w.skipHandles = w.skipHandles || w.anyRanWithoutPeers()
-	if w.state.SkipHandles = w.skipHandles; w.skipHandles {
+	if w.state.SkipHandleChecks = w.skipHandles; w.skipHandles {
 		for name, rows := range w.state.Ledgers {
 			w.state.Ledgers[name] = slices.DeleteFunc(rows, func(r region.LedgerRow) bool { return r.Class == region.Handle.String() })
 		}
 	}
 	w.state.FinalReads = slices.DeleteFunc(w.state.FinalReads, func(a audit.FinalRead) bool { return w.mayDiverge(a.Class.String(), a.Key) })
-	w.state.Shared = w.state.Shared || len(w.diverged) > 0
+	w.state.HasOtherWriters = w.state.HasOtherWriters || len(w.diverged) > 0
 	for _, r := range w.record.records {
 		if w.mayDiverge(r.Class.String(), r.Key) {
 			continue

@@ -64,12 +64,12 @@ func (w *World) retryUntilServed(who, region, words string) error {
 			return nil
 		}
 	}
-	return audit.Brokenf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Response, r.Error)
+	return audit.BrokenPromisef("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Response, r.Error)
 }
 
 // readFinalState reads the vectors, ledgers and records of all regions.
-func (w *World) readFinalState() (*audit.State, error) {
-	state := &audit.State{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.maxExpirySkew(), From: time.Now(), Shared: len(w.people)+len(w.stocks) > 0}
+func (w *World) readFinalState() (*audit.FinalState, error) {
+	state := &audit.FinalState{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, LogMayBeTruncated: w.isLost, MaxClockSkew: w.maxExpirySkew(), ReadStart: time.Now(), HasOtherWriters: len(w.people)+len(w.stocks) > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.read()
@@ -84,7 +84,7 @@ func (w *World) readFinalState() (*audit.State, error) {
 			return nil, err
 		}
 	}
-	state.To = time.Now()
+	state.ReadEnd = time.Now()
 	return state, nil
 }
 
@@ -98,15 +98,15 @@ func (w *World) checkHistory() error {
 	if err != nil {
 		return err
 	}
-	if report.Violated() > 0 {
+	if report.NumViolations() > 0 {
 		var b strings.Builder
 		report.Print(&b)
-		wrong := slices.IndexFunc(report.Properties, func(p audit.Property) bool { return p.Violated > 0 })
-		return audit.Brokenf(report.Properties[wrong].Name, "%s", b.String())
+		wrong := slices.IndexFunc(report.Properties, func(p audit.Property) bool { return p.NumViolations > 0 })
+		return audit.BrokenPromisef(report.Properties[wrong].Name, "%s", b.String())
 	}
 	for _, gone := range report.LostWrites {
 		if log := logOf(&gone.Record); !w.lostLogs[log] {
-			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
+			return audit.BrokenPromisef("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
 		}
 	}
 	return nil
@@ -123,7 +123,7 @@ func logOf(r *history.Record) (log crdt.Origin) {
 }
 
 // readRecords reads every record of the history from region and adds the responses to state.
-func (w *World) readRecords(state *audit.State, region string) error {
+func (w *World) readRecords(state *audit.FinalState, region string) error {
 	asked := map[string]bool{}
 	var records []history.Record
 	for i := range w.record.records {

@@ -44,7 +44,7 @@ func (w *World) checkCompleteness() error {
 		m.database.mu.Unlock()
 		for _, c := range claims {
 			if missing, at, found := w.findUncovered(c, kept); found {
-				return audit.Brokenf("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
+				return audit.BrokenPromisef("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
 					m.name, missing.Origin.Region, c.CompleteUntil[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
 			}
 		}

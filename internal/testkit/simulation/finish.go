@@ -46,7 +46,7 @@ func (w *World) finish() (err error) {
 	}
 	for begun := time.Now(); w.whyNotElected() != ""; time.Sleep(500 * time.Millisecond) {
 		if time.Since(begun) > recoveryTimeout {
-			return audit.Brokenf("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyNotElected())
+			return audit.BrokenPromisef("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyNotElected())
 		}
 	}
 	if err := cmp.Or(w.firstViolation(), w.checkCompleteness()); err != nil {
@@ -149,7 +149,7 @@ func (w *World) converge() error {
 			return nil
 		}
 	}
-	return audit.Brokenf("convergence", "not %s after all faults have ended: %s", recoveryTimeout, why)
+	return audit.BrokenPromisef("convergence", "not %s after all faults have ended: %s", recoveryTimeout, why)
 }
 
 // whyNotConverged returns "" if all regions are ready and have the same version vector, and the reason otherwise.
@@ -200,7 +200,7 @@ func eventually(timeout time.Duration, check func() error) error {
 // recordViolation records that the guarantee named promise was violated, unless an earlier violation is recorded. The
 // caller must hold w.mu.
 func (w *World) fail(promise, format string, args ...any) {
-	w.violation = cmp.Or(w.violation, audit.Brokenf(promise, format, args...))
+	w.violation = cmp.Or(w.violation, audit.BrokenPromisef(promise, format, args...))
 }
 
 func (w *World) firstViolation() (err error) {

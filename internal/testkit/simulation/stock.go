@@ -15,9 +15,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func (w *World) stockFor(key string) *audit.Stock {
+func (w *World) stockFor(key string) *audit.StockChecker {
 	if w.stocks[key] == nil {
-		w.stocks[key] = &audit.Stock{Key: key}
+		w.stocks[key] = &audit.StockChecker{Key: key}
 	}
 	return w.stocks[key]
 }
@@ -45,7 +45,7 @@ func (w *World) stockCommand(words []string) {
 		w.record.running.Go(func() { w.releaseOrDrop(at, key, whole) })
 		return
 	}
-	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.Begin(what == "add", n)) })
+	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.BeginWrite(what == "add", n)) })
 }
 
 // releaseOrDropFrozenStock resolves the frozen (withheld) units of the stock key. If whole is true, no sale can have
@@ -109,9 +109,9 @@ func (w *World) checkStocks() error {
 		s, at := w.stocks[key], w.regions()[0]
 		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.forceRemoved) > 0 || w.mayFreeze || w.unconfirmed
 		l := w.stockLevel(at, key)
-		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
+		err := s.CheckFrozenUnits(l, func(string) bool { return s.MayLoseUnits })
 		// After buyAllStock nothing is on sale, so the recorded additions and sales must explain an empty stock.
-		if err := cmp.Or(err, w.release(key, s.Releasable(l.StockLevel)), w.buyAll(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
+		if err := cmp.Or(err, w.release(key, s.ReleasableUnits(l.StockLevel)), w.buyAll(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
 			return err
 		}
 	}
@@ -128,7 +128,7 @@ func (w *World) release(key string, n int64) error {
 			break
 		}
 		if time.Since(begun) > recoveryTimeout {
-			return audit.Brokenf("released", "%s remains frozen after all faults have ended: %+v", key, l)
+			return audit.BrokenPromisef("released", "%s remains frozen after all faults have ended: %+v", key, l)
 		}
 		var all sync.WaitGroup
 		for _, name := range w.regions() {
@@ -150,9 +150,9 @@ func (w *World) buyAll(at, key string) error {
 			return nil
 		}
 		if time.Since(begun) > recoveryTimeout {
-			return audit.Brokenf("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
+			return audit.BrokenPromisef("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
 		}
-		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.stocks[key].Begin(false, n))
+		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.stocks[key].BeginWrite(false, n))
 	}
 }
 

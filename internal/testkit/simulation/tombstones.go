@@ -18,12 +18,12 @@ import (
 // waiting for its TTL extensions.
 func (w *World) maxExpirySkew() time.Duration {
 	if len(w.forceRemoved) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
-		return audit.AnySkew
+		return audit.UnboundedClockSkew
 	}
 	if w.maxSkew+w.maxRTT == 0 {
 		return time.Millisecond // no skew or latency was injected, so every region's clock is exact
 	}
-	return audit.UsualSkew + 3*w.maxSkew + w.maxRTT
+	return audit.UsualClockSkew + 3*w.maxSkew + w.maxRTT
 }
 
 // farFutureThreshold is the longest that the final checks wait for a future timestamp or expiry to pass. Tombstones and
@@ -55,7 +55,7 @@ func (w *World) checkNoTombstones(before time.Time) error {
 			}
 			lasts := memrows.IsExpiry(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
-				return audit.Brokenf("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
+				return audit.BrokenPromisef("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
 			}
 		}
 	}
