@@ -21,7 +21,7 @@ import (
 // BenchmarkConsume_Backlog is the way of one entry from a full stream to the writer: no
 // link in between, and a writer that costs nothing.
 func BenchmarkConsume_Backlog(b *testing.B) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			server := fill(b, b.N, n)
 			sink := &counting{until: uint64(b.N), done: make(chan struct{})}
@@ -29,7 +29,7 @@ func BenchmarkConsume_Backlog(b *testing.B) {
 			ctx, cancel := context.WithCancel(context.Background())
 			var running sync.WaitGroup
 			b.ReportAllocs()
-			m := bench.NewMeter(b, 0)
+			m := bench.NewCPUMeter(b, 0)
 			running.Go(func() {
 				if err := a.Run(ctx); err != nil {
 					b.Errorf("Run: %v", err)
@@ -66,7 +66,7 @@ func fill(b *testing.B, entries, n int) *stream.Server {
 
 func publish(b *testing.B, log *stream.Log, entries, n int) {
 	const atOnce = 100
-	written := bench.NewLog(us, bench.NewWrites(1).All())
+	written := bench.NewLogGenerator(us, bench.NewWriteSequence(1).All())
 	for left := entries; left > 0; left -= atOnce {
 		var records []region.EncodedEntry
 		for range min(left, atOnce) {

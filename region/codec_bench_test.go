@@ -9,7 +9,7 @@ import (
 )
 
 func BenchmarkEntry_Encode(b *testing.B) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			e := sample(n)
 			e.Encode(nil, region.Checksum{})
@@ -24,7 +24,7 @@ func BenchmarkEntry_Encode(b *testing.B) {
 }
 
 func BenchmarkDecode(b *testing.B) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			e := sample(n)
 			e.Encode(nil, region.Checksum{})
@@ -40,7 +40,7 @@ func BenchmarkDecode(b *testing.B) {
 }
 
 func BenchmarkEntry_Follows(b *testing.B) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			e := sample(n)
 			e.Encode(nil, region.Checksum{})

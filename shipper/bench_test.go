@@ -13,7 +13,7 @@ import (
 // BenchmarkShip is the way of one entry from its commit to JetStream's acknowledgement,
 // one entry at a time, as group commits come.
 func BenchmarkShip(b *testing.B) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			l := openLog(b, serve(b, b.TempDir()), us)
 			shipped := &countingStream{Stream: l, batches: make(chan int)}
@@ -22,10 +22,10 @@ func BenchmarkShip(b *testing.B) {
 				tail, err := l.Tail(context.Background())
 				return err == nil && tail.DamageReason == "" && !tail.Refilling && tail.NextSeq == 1
 			})
-			payload := bench.NewLog(us, bench.NewWrites(1).All()).Next(b, n).Payload
+			payload := bench.NewLogGenerator(us, bench.NewWriteSequence(1).All()).Next(b, n).Payload
 			b.ReportAllocs()
 			b.SetBytes(int64(len(payload)))
-			m := bench.NewMeter(b, 0)
+			m := bench.NewCPUMeter(b, 0)
 			for seq := uint64(1); b.Loop(); seq++ {
 				s.commits <- region.EncodedEntry{Seq: seq, Payload: payload}
 				if got := <-shipped.batches; got != 1 {

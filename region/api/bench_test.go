@@ -95,7 +95,7 @@ func BenchmarkServer_Floor(b *testing.B) {
 // roundTrips asks again and again on each of 32 connections.
 func roundTrips(b *testing.B, address, request string) {
 	b.SetParallelism(16)
-	m := bench.NewMeter(b, 0)
+	m := bench.NewCPUMeter(b, 0)
 	b.RunParallel(func(pb *testing.PB) {
 		conn, err := net.Dial("tcp", address)
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 
 // eachSize runs a benchmark for groups of each size, and reports what it handles a second.
 func eachSize(b *testing.B, unit string, run func(b *testing.B, n int)) {
-	for _, n := range bench.Sizes {
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("%ss=%d", unit, n), func(b *testing.B) {
 			b.ReportAllocs()
 			run(b, n)
@@ -24,10 +24,10 @@ func eachSize(b *testing.B, unit string, run func(b *testing.B, n int)) {
 
 // BenchmarkRows_Want is the making of a group's working set, before it is read.
 func BenchmarkRows_Want(b *testing.B) {
-	writes := bench.NewWrites(1)
+	writes := bench.NewWriteSequence(1)
 	eachSize(b, "write", func(b *testing.B, n int) {
 		for b.Loop() {
-			want(writes.Group(n))
+			want(writes.NextGroup(n))
 		}
 	})
 }
@@ -35,10 +35,10 @@ func BenchmarkRows_Want(b *testing.B) {
 // BenchmarkPlan_Do is a group commit without its database: the writes of a group
 // become events, and rows. The rows are those that the same group left before.
 func BenchmarkPlan_Do(b *testing.B) {
-	writes := bench.NewWrites(1)
+	writes := bench.NewWriteSequence(1)
 	eachSize(b, "write", func(b *testing.B, n int) {
 		origin, now := crdt.Origin{Region: "us", Epoch: 1}, time.UnixMicro(1_767_323_045_123_456)
-		group := writes.Group(n)
+		group := writes.NextGroup(n)
 		rows := want(group)
 		deps := crdt.Vector{origin: 0, {Region: "eu", Epoch: 1}: 2_345_678, {Region: "ap", Epoch: 1}: 1_234_567}
 		for seq := uint64(1); b.Loop(); seq++ {
@@ -60,12 +60,12 @@ func BenchmarkPlan_Do(b *testing.B) {
 // read. Two regions write the same keys by turns, and have seen nothing of each other:
 // of their register writes half win and half lose.
 func BenchmarkTx_ApplyEntry(b *testing.B) {
-	writes := bench.NewWrites(1)
+	writes := bench.NewWriteSequence(1)
 	eachSize(b, "event", func(b *testing.B, n int) {
-		group, rows := writes.Group(n), state.NewRows()
+		group, rows := writes.NextGroup(n), state.NewRows()
 		var turns [2]*region.Entry
 		for i, name := range []string{"eu", "ap"} {
-			log := bench.NewLog(crdt.Origin{Region: name, Epoch: 1}, group)
+			log := bench.NewLogGenerator(crdt.Origin{Region: name, Epoch: 1}, group)
 			turns[i] = log.Next(b, n)
 			rows.AddEntryReads(turns[i])
 			state.NewTx("us", rows).ApplyEntry(turns[i])

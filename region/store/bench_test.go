@@ -17,14 +17,14 @@ import (
 // in one transaction, with fsync.
 func BenchmarkSession_GroupCommit(b *testing.B) {
 	r := newStage(b)
-	writes := bench.NewWrites(1)
-	for _, n := range bench.Sizes {
+	writes := bench.NewWriteSequence(1)
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("writes=%d", n), func(b *testing.B) {
 			b.ReportAllocs()
 			var parts parts
-			m := bench.NewMeter(b, r.backend)
+			m := bench.NewCPUMeter(b, r.backend)
 			for b.Loop() {
-				r.groupCommit(b, writes.Group(n), &parts)
+				r.groupCommit(b, writes.NextGroup(n), &parts)
 			}
 			m.Report(n, "write")
 			parts.report(b, n, "write")
@@ -38,12 +38,12 @@ func BenchmarkSession_GroupCommit(b *testing.B) {
 func BenchmarkSession_Merge(b *testing.B) {
 	const perEntry = 50
 	r := newStage(b)
-	logs := []*bench.Log{bench.NewLog(eu, bench.NewWrites(2).All()), bench.NewLog(ap, bench.NewWrites(3).All())}
-	for _, n := range bench.Sizes[1:] {
+	logs := []*bench.LogGenerator{bench.NewLogGenerator(eu, bench.NewWriteSequence(2).All()), bench.NewLogGenerator(ap, bench.NewWriteSequence(3).All())}
+	for _, n := range bench.GroupCommitSizes[1:] {
 		b.Run(fmt.Sprintf("events=%d", n), func(b *testing.B) {
 			b.ReportAllocs()
 			var parts parts
-			m := bench.NewMeter(b, r.backend)
+			m := bench.NewCPUMeter(b, r.backend)
 			for i := 0; b.Loop(); i++ {
 				m.Pause()
 				var run []*region.Entry

@@ -51,11 +51,11 @@ func BenchmarkStore_Profile(b *testing.B) {
 	b.Run("clients=128", func(b *testing.B) {
 		b.ReportAllocs()
 		b.SetParallelism(64)
-		m := bench.NewMeter(b, 0)
+		m := bench.NewCPUMeter(b, 0)
 		b.RunParallel(func(pb *testing.PB) {
 			random := rand.New(rand.NewPCG(1, 1))
 			for pb.Next() {
-				key := bench.Key(random.Uint64N(benchRows))
+				key := bench.KeyOfRank(random.Uint64N(benchRows))
 				if _, ok, err := r.store.Profile(b.Context(), key); !ok || err != nil {
 					b.Error(key, ok, err)
 					return
@@ -70,7 +70,7 @@ func BenchmarkStore_Profile(b *testing.B) {
 func BenchmarkStore_Digest(b *testing.B) {
 	r := newStage(b)
 	b.ReportAllocs()
-	m := bench.NewMeter(b, 0)
+	m := bench.NewCPUMeter(b, 0)
 	for b.Loop() {
 		d, err := r.store.Digest(b.Context(), 0, -1)
 		if got := d.Classes[region.Profile.String()].Rows; err != nil || got != benchRows {

@@ -30,13 +30,13 @@ func (r *rig) backend(t testing.TB) int {
 func BenchmarkWriter_DoAll(b *testing.B) {
 	r := newStraightRig(b, func(c *writer.Config) { c.MinGroupCommitInterval = time.Nanosecond })
 	backend := r.backend(b)
-	writes := bench.NewWrites(1)
-	for _, n := range bench.Sizes {
+	writes := bench.NewWriteSequence(1)
+	for _, n := range bench.GroupCommitSizes {
 		b.Run(fmt.Sprintf("writes=%d", n), func(b *testing.B) {
 			b.ReportAllocs()
-			m := bench.NewMeter(b, backend)
+			m := bench.NewCPUMeter(b, backend)
 			for b.Loop() {
-				_, errs := r.writer.DoAll(b.Context(), writes.Group(n))
+				_, errs := r.writer.DoAll(b.Context(), writes.NextGroup(n))
 				for _, err := range errs {
 					if err != nil {
 						b.Fatal(err)

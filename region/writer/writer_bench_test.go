@@ -18,7 +18,7 @@ func BenchmarkWriter_Do(b *testing.B) {
 		var n atomic.Uint64
 		b.ReportAllocs()
 		b.SetParallelism(64)
-		m := bench.NewMeter(b, backend)
+		m := bench.NewCPUMeter(b, backend)
 		b.RunParallel(func(pb *testing.PB) {
 			for pb.Next() {
 				if _, err := r.writer.Do(b.Context(), upsert(n.Add(1))); err != nil {
