@@ -22,7 +22,7 @@ func (s *stage) realAPI(name string) *fakeregion.Region {
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	a := api.New(api.Config{Region: name, Topology: func() *topology.Topology { return s.top }}, api.Backends{
-		Reader: m, Writer: m, Positions: m, CountErasureMatches: m.Count, Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
+		Reader: m, Writer: m, Positions: m, CountErasureMatches: m.Count, Escrow: m.EscrowManager(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	})
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -56,7 +56,7 @@ func TestHead_WhatARouterTakesARegionTakes(t *testing.T) {
 	for epoch := range uint32(200) {
 		seen[crdt.Origin{Region: "eu", Epoch: epoch + 1}] = 1 << 40
 	}
-	m.Apply(seen)
+	m.MarkApplied(seen)
 	s.router.table.mu.Lock()
 	s.router.table.recordVector("eu", []byte(seen.String()))
 	s.router.table.mu.Unlock()

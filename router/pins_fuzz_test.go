@@ -73,7 +73,7 @@ func respondAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {
 	h := handles.New(handles.Config{Region: "us", Topology: present}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 	api.New(api.Config{Region: "us", Topology: present}, api.Backends{
 		Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, WorldStatus: func() (w data.WorldStatus) { return w },
-		Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
+		Escrow: m.EscrowManager(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	}).ServeRequest(req)
 }
 

@@ -51,7 +51,7 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 	}
 	parts := api.Backends{
 		Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, ErasureStatus: m.Erasure, UnfinishedErasures: m.Erasures,
-		Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
+		Escrow: m.EscrowManager(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 	}
 	change(&parts)
 	return api.New(cfg, parts)
@@ -103,7 +103,7 @@ func TestMetrics_Lint(t *testing.T) {
 func TestMetrics_CountProblems(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.SetFaults(fakeregion.Faults{NotReady: "it is behind"})
+	m.SetFaults(fakeregion.Faults{NotReadyReason: "it is behind"})
 	ask(t, base, "GET /counter/a", "")
 	ask(t, base, "POST /counter/a/incr", "")
 	_, page := ask(t, base, "GET /metrics", "")

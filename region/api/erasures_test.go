@@ -120,7 +120,7 @@ func TestErasures_ARepeatIsReplayed(t *testing.T) {
 
 func TestErasures_AnOrderThatIsNotAcknowledgedHasItsID(t *testing.T) {
 	m := fakeregion.New("us")
-	m.SetFaults(fakeregion.Faults{Registered: 1})
+	m.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
 	base := serve(t, m)
 	id := ordered(t, base, 504, manyKeys(1), "X-Ack", "peer", "Prefer", "wait=0")
 	gets(t, base, "GET /erasures/"+id, "", 200, id)

@@ -53,7 +53,7 @@ func FuzzRequest(f *testing.F) {
 		h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: m, Reader: m, Positions: m})
 		api.New(api.Config{Region: "us", Topology: world}, api.Backends{
 			Writer: m, Reader: m, Positions: m, CountErasureMatches: m.Count, Handles: h, Audit: m, ReadLog: m.Log, WriteSnapshot: m.Snapshot, Status: m.Status, WorldStatus: func() (w region.WorldStatus) { return w },
-			Escrow: m.Rights(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
+			Escrow: m.EscrowManager(), StockReleaseRegion: m.Releaser, FreezeEscrow: m.Freeze,
 		}).ServeRequest(&req)
 		response, kind := req.Response.Body(), string(req.Response.Header.ContentType())
 		if req.Response.StatusCode() == 500 || bytes.Contains(response, []byte(`"type":"/problems/unknown-outcome"`)) {

@@ -32,7 +32,7 @@ func newInstantAPI(b *testing.B) *api.API {
 	}
 	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: i, Reader: i, Positions: i})
 	return api.New(api.Config{Region: "us", Topology: world, Registerer: prometheus.NewRegistry()}, api.Backends{
-		Writer: i, Reader: i, Positions: i, Handles: h, Audit: i, ReadLog: i.Log, WriteSnapshot: i.Snapshot, Status: i.Status, Escrow: i.Rights(),
+		Writer: i, Reader: i, Positions: i, Handles: h, Audit: i, ReadLog: i.Log, WriteSnapshot: i.Snapshot, Status: i.Status, Escrow: i.EscrowManager(),
 	})
 }
 

@@ -75,7 +75,7 @@ var stateRequests = []struct{ do, body string }{
 func TestAPI_NotReadyRefusesStateOnly(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.SetFaults(fakeregion.Faults{NotReady: "still 7 entries behind eu", Unreachable: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{NotReadyReason: "still 7 entries behind eu", UnreachablePeers: []string{"eu"}})
 	for _, r := range stateRequests {
 		resp, body := ask(t, base, r.do, r.body)
 		want(t, resp, body, 503, "not-ready")
@@ -94,7 +94,7 @@ func TestAPI_NotReadyRefusesStateOnly(t *testing.T) {
 		resp, body := ask(t, base, do, "")
 		want(t, resp, body, 200, "")
 	}
-	m.SetFaults(fakeregion.Faults{Unreachable: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{UnreachablePeers: []string{"eu"}})
 	if _, body := ask(t, base, "GET /readyz", ""); !strings.Contains(body, `"isolated":true,"silent":["eu"]`) {
 		t.Errorf("got %s, want isolated from eu", body)
 	}
@@ -165,7 +165,7 @@ func TestAPI_MinVersionVectorWaits(t *testing.T) {
 		t.Fatalf("responded before eu=3 was applied: %s", body)
 	case <-time.After(20 * time.Millisecond):
 	}
-	m.Apply(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
+	m.MarkApplied(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
 	if body := <-done; !strings.Contains(body, `"version_vector":"eu=3"`) {
 		t.Errorf("got %s, want a response at eu=3", body)
 	}
@@ -183,7 +183,7 @@ func TestAPI_MinVersionVectorMayNameARegionThatIsNotKnownYet(t *testing.T) {
 	if !strings.Contains(body, `there is no region \"sa\"`) {
 		t.Errorf("got %s, want the name", body)
 	}
-	time.AfterFunc(20*time.Millisecond, func() { m.Apply(crdt.Vector{{Region: "sa", Epoch: 1}: 3}) })
+	time.AfterFunc(20*time.Millisecond, func() { m.MarkApplied(crdt.Vector{{Region: "sa", Epoch: 1}: 3}) })
 	resp, body = ask(t, base, "GET /counter/a", "", "X-Min-Version-Vector", "sa=3", "Prefer", "wait=30")
 	want(t, resp, body, 200, "")
 }
@@ -193,8 +193,8 @@ func TestAPI_Acknowledgements(t *testing.T) {
 	base := serve(t, m)
 	resp, body := ask(t, base, "POST /counter/a/incr", "", "X-Ack", "all") // of no peers
 	want(t, resp, body, 200, "")
-	m.SetFaults(fakeregion.Faults{Registered: 1})
-	m.Acknowledge(0, 1)
+	m.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
+	m.MarkStoredByPeers(0, 1)
 	for _, ack := range []string{"peer", "all"} {
 		resp, body = ask(t, base, "POST /counter/a/incr", "", "X-Ack", ack, "Prefer", "wait=0")
 		want(t, resp, body, 504, "not-acknowledged")
@@ -217,8 +217,8 @@ func TestAPI_Acknowledgements(t *testing.T) {
 	if _, body = ask(t, base, "GET /counter/a", ""); !strings.Contains(body, `"value":4`) {
 		t.Errorf("got %s, want every write to stand", body)
 	}
-	m.SetFaults(fakeregion.Faults{Registered: 2})
-	m.Acknowledge(100, 1)
+	m.SetFaults(fakeregion.Faults{NumRegisteredPeers: 2})
+	m.MarkStoredByPeers(100, 1)
 	for ack, status := range map[string]int{"peer": 200, "all": 504} {
 		resp, body = ask(t, base, "PUT /handle/a", `{"claimant":"x"}`, "X-Ack", ack, "Prefer", "wait=0")
 		want(t, resp, body, status, "")

@@ -132,13 +132,13 @@ func TestServer_Stop(t *testing.T) {
 	idle.send(t, "GET /healthz HTTP/1.1\r\n"+end)
 	idle.readResponse(t, "GET")
 	waiting.send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
-	for m.Waits() == 0 { // a request that a stopping server has not read yet gets no response
+	for m.NumWaitCalls() == 0 { // a request that a stopping server has not read yet gets no response
 		time.Sleep(time.Millisecond)
 	}
 	stopped := make(chan error, 1)
 	go func() { stopped <- stop() }()
 	idle.ended(t)
-	m.Apply(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
+	m.MarkApplied(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
 	if resp, body := waiting.readResponse(t, "GET"); resp.StatusCode != 200 || !resp.Close {
 		t.Errorf("got %s %s, want a response, the last one", resp.Status, body)
 	}

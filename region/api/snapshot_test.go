@@ -67,7 +67,7 @@ func TestSnapshot_RefusedBeforeTheFirstByte(t *testing.T) {
 // A region that is not ready gives its snapshot: another may wait for nothing else.
 func TestSnapshot_NotReady(t *testing.T) {
 	m := fakeregion.New("us")
-	m.SetFaults(fakeregion.Faults{NotReady: "it needs a snapshot itself"})
+	m.SetFaults(fakeregion.Faults{NotReadyReason: "it needs a snapshot itself"})
 	resp, body := ask(t, serve(t, m), forEU, "")
 	want(t, resp, body, 200, "")
 }

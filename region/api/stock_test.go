@@ -90,14 +90,14 @@ func takeSteps(t *testing.T, base string, steps ...step) {
 func TestStock_RightsAreAway(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.SetFaults(fakeregion.Faults{StockPeers: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{PeersSharingStock: []string{"eu"}})
 	takeSteps(t, base,
 		step{Do: addStock, Body: `{"by":8}`, Status: 200, Response: `{"left":8,"here":4}`},
 		step{Do: "POST /give", Body: `{"key":"{key}","till":"eu","had":4}`, Status: 200, Raw: `"given":true`},
 		step{Do: takeStock, Body: `{"by":3}`, Header: with("Prefer", "wait=0"), Status: 503, Problem: "rights-away", Raw: `"region":"eu","left":8,"here":2,"frozen":0`},
 		step{Do: "POST /release/{key}", Body: `{"by":0}`, Status: 421, Problem: "not-owner", Raw: `"owner":"eu"`},
 	)
-	m.SetFaults(fakeregion.Faults{StockPeers: []string{"eu"}, Unreachable: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{PeersSharingStock: []string{"eu"}, UnreachablePeers: []string{"eu"}})
 	takeSteps(t, base,
 		step{Do: atomicBatch, Body: `{"op":"stock.take","key":"{key}","by":3}`, Status: 503, Problem: "rights-away", Raw: `"line":1`},
 		step{Do: "POST /batch", Body: `{"op":"stock.take","key":"{key}","by":3}`, Status: 200, Raw: `"region":"eu"`},
@@ -108,7 +108,7 @@ func TestStock_RightsAreAway(t *testing.T) {
 func TestStock_ATransferIsAtMostHalfUnlessTakesWait(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.SetFaults(fakeregion.Faults{StockPeers: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{PeersSharingStock: []string{"eu"}})
 	takeSteps(t, base, step{Do: addStock, Body: `{"by":200}`, Status: 200})
 	here := 100
 	for _, c := range []struct {

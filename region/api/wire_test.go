@@ -221,7 +221,7 @@ func TestWire_Expect(t *testing.T) {
 // Of a header that is sent twice the first one counts, unless it is a list.
 func TestWire_DuplicateHeaders(t *testing.T) {
 	m := fakeregion.New("us")
-	m.SetFaults(fakeregion.Faults{Registered: 1})
+	m.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
 	client := connect(t, serve(t, m))
 	for headers, want := range map[string]string{
 		"X-Ack: local\r\nX-Ack: nonsense\r\n":                                             "200",

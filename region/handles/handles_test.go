@@ -123,9 +123,9 @@ const ada, bob = `{"claimant":"ada"}`, `{"claimant":"bob"}`
 
 func TestForward_OwnerExecutes(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	us.SetFaults(fakeregion.Faults{Registered: 1})
-	us.Acknowledge(100, 1)
-	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 100})
+	us.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
+	us.MarkStoredByPeers(100, 1)
+	eu.MarkApplied(crdt.Vector{{Region: "us", Epoch: 1}: 100})
 
 	resp := eu.want(t, 201, `{"name":"x/y","claimant":"ada","owner":"us"`, "PUT /handle/x%2Fy", ada)
 	if got := resp.Header.Get("X-Served-By"); got != "eu" {
@@ -151,7 +151,7 @@ func TestForward_OwnerExecutes(t *testing.T) {
 
 func TestForward_PassesConditionsOn(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 100})
+	eu.MarkApplied(crdt.Vector{{Region: "us", Epoch: 1}: 100})
 	eu.want(t, 201, "", "PUT /handle/x", ada, "Idempotency-Key", "k")
 	resp := eu.want(t, 201, "", "PUT /handle/x", ada, "Idempotency-Key", "k")
 	if resp.Header.Get("Idempotency-Replayed") != "true" {
@@ -161,7 +161,7 @@ func TestForward_PassesConditionsOn(t *testing.T) {
 	eu.want(t, 422, "idempotency-key-reused", "PUT /handle/x", bob, "Idempotency-Key", "k")
 	eu.want(t, 503, "not-caught-up", "GET /handle/x", "", "X-Min-Version-Vector", "us=50", "Prefer", "wait=0")
 	eu.want(t, 400, "malformed", "GET /handle/x", "", "X-Ack", "quorum")
-	us.SetFaults(fakeregion.Faults{Registered: 1})
+	us.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
 	for _, do := range []string{"GET /handle/x", "DELETE /handle/x?claimant=bob"} {
 		eu.want(t, 504, "not-acknowledged", do, "", "Prefer", "wait=0")
 	}
@@ -188,7 +188,7 @@ func TestForward_WaitsForOwnCopy(t *testing.T) {
 	if waited := time.Since(start); waited < 50*time.Millisecond {
 		t.Errorf("responded after %v, want the whole of Catchup", waited)
 	}
-	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 1})
+	eu.MarkApplied(crdt.Vector{{Region: "us", Epoch: 1}: 1})
 	go func() {
 		_, _, err := eu.try(t.Context(), "GET /handle/x", "")
 		responded <- err
@@ -224,7 +224,7 @@ func threeRegions(t *testing.T, link, broken string) (us, eu *site) {
 	for _, name := range names {
 		sites[name] = start(t, topo, name, listeners[name])
 	}
-	sites["eu"].SetFaults(fakeregion.Faults{Relays: []string{"ap"}})
+	sites["eu"].SetFaults(fakeregion.Faults{RelayRegions: []string{"ap"}})
 	return sites["us"], sites["eu"]
 }
 
@@ -294,7 +294,7 @@ func TestForward_OwnerAway(t *testing.T) {
 		eu.want(t, 503, "owner-away", "PUT /handle/x", ada)
 		eu.want(t, 503, "owner-away", "DELETE /handle/x?claimant=ada", "")
 		eu.want(t, 404, "absent", "GET /handle/x?consistency=eventual", "")
-		eu.SetFaults(fakeregion.Faults{Unreachable: []string{"us"}}) // now it is not even tried
+		eu.SetFaults(fakeregion.Faults{UnreachablePeers: []string{"us"}}) // now it is not even tried
 	}
 }
 
@@ -302,7 +302,7 @@ func TestForward_OwnerAway(t *testing.T) {
 // that one for not ready, and its clients to another.
 func TestForward_OwnerIsNotReady(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	for _, trouble := range []fakeregion.Faults{{NotReady: "catching up"}, {ReadError: region.ErrUnavailable, WriteError: region.ErrUnavailable}} {
+	for _, trouble := range []fakeregion.Faults{{NotReadyReason: "catching up"}, {ReadError: region.ErrUnavailable, WriteError: region.ErrUnavailable}} {
 		us.SetFaults(trouble)
 		eu.want(t, 503, "owner-away", "GET /handle/x", "")
 		eu.want(t, 503, "owner-away", "PUT /handle/x", ada)

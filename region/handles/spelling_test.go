@@ -53,7 +53,7 @@ func TestSpelling_OfHandlesClaimedBefore(t *testing.T) {
 // While a region runs an older build, which stores names as they are written, all do so.
 func TestSpelling_BesideAnOlderBuild(t *testing.T) {
 	us, _ := twoRegions(t, "")
-	us.SetFaults(fakeregion.Faults{OlderPeer: true})
+	us.SetFaults(fakeregion.Faults{PeerRunsOlderBuild: true})
 	us.want(t, 201, `{"name":"`+apart+`","claimant":"ada"`, "PUT"+handleOf(apart), ada)
 	us.want(t, 404, "absent", "GET"+handleOf(composed), "")
 	us.SetFaults(fakeregion.Faults{})

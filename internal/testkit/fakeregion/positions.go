@@ -29,11 +29,11 @@ func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
 // it waits for every registered peer.
 func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.wait(ctx, func() bool {
-		peers := r.faults.Registered
+		peers := r.faults.NumRegisteredPeers
 		if !all {
 			peers = min(peers, 1)
 		}
-		return peers == 0 || r.storingPeers >= peers && v[r.self] <= r.stored
+		return peers == 0 || r.numStoringPeers >= peers && v[r.self] <= r.seqStoredByPeers
 	})
 }
 
@@ -52,15 +52,15 @@ func (*Region) CanSettle() bool { return true }
 func (*Region) FullyRemoved(string) bool { return false }
 
 // NumWaitCalls returns how many calls so far have begun to wait for a version vector to be applied or stored.
-func (r *Region) Waits() int {
+func (r *Region) NumWaitCalls() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.waits
+	return r.numWaitCalls
 }
 
 func (r *Region) wait(ctx context.Context, until func() bool) error {
 	r.mu.Lock()
-	r.waits++
+	r.numWaitCalls++
 	r.mu.Unlock()
 	return poll.Until(ctx, time.Millisecond, func() (bool, error) {
 		r.mu.Lock()
@@ -74,7 +74,7 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 func (r *Region) PeersWithout(region.FeatureCheck) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.faults.OlderPeer {
+	if r.faults.PeerRunsOlderBuild {
 		return []string{"ap"}
 	}
 	return nil
@@ -89,28 +89,28 @@ func (r *Region) Isolated() bool { return false }
 // TopologyMismatch always returns "".
 func (r *Region) TopologyMismatch() string { return "" }
 
-// NumRegistered returns Faults.Registered.
+// NumRegistered returns Faults.NumRegisteredPeers.
 func (r *Region) NumRegistered() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.faults.Registered
+	return r.faults.NumRegisteredPeers
 }
 
-// RoutesTo returns the named region itself if it is reachable, followed by Faults.Relays.
+// RoutesTo returns the named region itself if it is reachable, followed by Faults.RelayRegions.
 func (r *Region) RoutesTo(name string) (ways []string) {
 	if r.Reachable(name) {
 		ways = []string{name}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append(ways, r.faults.Relays...)
+	return append(ways, r.faults.RelayRegions...)
 }
 
-// Reachable reports whether name is absent from Faults.Unreachable.
+// Reachable reports whether name is absent from Faults.UnreachablePeers.
 func (r *Region) Reachable(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return !slices.Contains(r.faults.Unreachable, name)
+	return !slices.Contains(r.faults.UnreachablePeers, name)
 }
 
 // RegionExists reports whether name is us, eu or ap, or a region whose entries r has applied.
@@ -125,7 +125,7 @@ func (r *Region) DatabaseRollbackCount() uint64 { return 0 }
 func (r *Region) Ready() (bool, string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.faults.NotReady == "", r.faults.NotReady
+	return r.faults.NotReadyReason == "", r.faults.NotReadyReason
 }
 
 // WorldClock returns the local time.

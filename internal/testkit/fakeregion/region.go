@@ -18,34 +18,34 @@ type Region struct {
 	memrows.Reader
 	self crdt.Origin
 
-	mu           sync.Mutex
-	freezes      uint32 // the number of times that the region's stock was frozen; each time opens a new escrow account
-	rows         memrows.Rows
-	once         map[string]*state.RowChange[state.StoredResult]
-	erasing      region.ErasureIndex // the data that erasure requests cover; the fake region never finishes an erasure
-	vector       crdt.Vector
-	events       uint64 // the number of events in this region's log
-	stored       uint64 // the sequence number up to which numStoringPeers peers have stored this region's log
-	storingPeers int
-	faults       Faults
-	waits        int // the number of calls that have begun to wait for a version vector
+	mu                 sync.Mutex
+	numStockFreezes    uint32 // the number of times that the region's stock was frozen; each time opens a new escrow account
+	rows               memrows.Rows
+	idempotencyResults map[string]*state.RowChange[state.StoredResult]
+	activeErasures     region.ErasureIndex // the data that erasure requests cover; the fake region never finishes an erasure
+	vector             crdt.Vector
+	numEvents          uint64 // the number of events in this region's log
+	seqStoredByPeers   uint64 // the sequence number up to which numStoringPeers peers have stored this region's log
+	numStoringPeers    int
+	faults             Faults
+	numWaitCalls       int // the number of calls that have begun to wait for a version vector
 }
 
 // Faults describes the failures and peers that a Region pretends to have.
 type Faults struct {
-	NotReady    string   // the reason why the region is not ready; "" if it is ready
-	ReadError   error    // the error that every read returns
-	WriteError  error    // the error that every write returns, without taking effect
-	Registered  int      // the number of registered peers
-	Unreachable []string // the peers that are unreachable
-	Relays      []string // the regions through which a request can be relayed to another region
-	OlderPeer   bool     // whether a peer runs an older build that does not normalize handles
-	StockPeers  []string // the peers that receive a share of added stock and never transfer it back
+	NotReadyReason     string   // the reason why the region is not ready; "" if it is ready
+	ReadError          error    // the error that every read returns
+	WriteError         error    // the error that every write returns, without taking effect
+	NumRegisteredPeers int      // the number of registered peers
+	UnreachablePeers   []string // the peers that are unreachable
+	RelayRegions       []string // the regions through which a request can be relayed to another region
+	PeerRunsOlderBuild bool     // whether a peer runs an older build that does not normalize handles
+	PeersSharingStock  []string // the peers that receive a share of added stock and never transfer it back
 }
 
 // New returns an empty region with no peers.
 func New(name string) *Region {
-	r := &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, once: state.NewRows().Idempotency, vector: crdt.Vector{}}
+	r := &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, idempotencyResults: state.NewRows().Idempotency, vector: crdt.Vector{}}
 	r.Reader = r.read
 	return r
 }
@@ -58,18 +58,18 @@ func (r *Region) SetFaults(t Faults) {
 }
 
 // MarkApplied advances the region's version vector to cover v, as if it had applied those entries from peers.
-func (r *Region) Apply(v crdt.Vector) {
+func (r *Region) MarkApplied(v crdt.Vector) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.vector = r.vector.Clone()
 	r.vector.Join(v)
 }
 
-// Acknowledge pretends that the given number of peers have stored r's log up to seq.
-func (r *Region) Acknowledge(seq uint64, peers int) {
+// MarkStoredByPeers pretends that the given number of peers have stored r's log up to seq.
+func (r *Region) MarkStoredByPeers(seq uint64, peers int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stored, r.storingPeers = seq, peers
+	r.seqStoredByPeers, r.numStoringPeers = seq, peers
 }
 
 // Do commits one write in a log entry of its own.
@@ -80,15 +80,15 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		return region.Result{}, r.faults.WriteError
 	}
 	rows := state.NewRows()
-	rows.Idempotency, rows.Context = r.once, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
+	rows.Idempotency, rows.Context = r.idempotencyResults, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
 	rows.AddWriteReads(&w)
 	if r.rows.Fill(rows); rows.AddExpiryReads(&w, time.Now()) {
 		r.rows.Fill(rows)
 	}
 	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{
-		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
+		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.numEvents + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
-	plan.ActiveErasures, plan.EscrowAccounts = r.erasing, r.escrowAccounts()
+	plan.ActiveErasures, plan.EscrowAccounts = r.activeErasures, r.escrowAccounts()
 	result, err := plan.PlanWrite(&w)
 	if err != nil || result.Replayed {
 		return result, err
@@ -97,11 +97,11 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		r.rows.Apply(c)
 	}
 	if w.Op == region.StartErasure {
-		r.erasing.Add(w.Key, w.Erasure.Subject)
+		r.activeErasures.Add(w.Key, w.Erasure.Subject)
 	}
-	r.vector, r.events = plan.VectorAfterCommit(), r.events+uint64(len(plan.Entry.Events))
+	r.vector, r.numEvents = plan.VectorAfterCommit(), r.numEvents+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector
-	if once := r.once[w.Idempotency.Key]; once != nil {
+	if once := r.idempotencyResults[w.Idempotency.Key]; once != nil {
 		once.New.Result.Vector = r.vector
 	}
 	return result, nil
