@@ -21,7 +21,7 @@ func IdleTimeout(t *testing.T, run func(context.Context, net.Listener) error) ti
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended, until := make(chan error, 1), &atomic.Int64{}
-	go func() { ended <- run(ctx, listener{l, until}) }()
+	go func() { ended <- run(ctx, deadlineRecordingListener{l, until}) }()
 	defer func() {
 		cancel()
 		if err := <-ended; err != nil {
@@ -46,23 +46,23 @@ func IdleTimeout(t *testing.T, run func(context.Context, net.Listener) error) ti
 	return left()
 }
 
-// listener records the latest read deadline set on any of its connections.
-type listener struct {
+// deadlineRecordingListener records the latest read deadline set on any of its connections.
+type deadlineRecordingListener struct {
 	net.Listener
 	readDeadline *atomic.Int64
 }
 
-func (l listener) Accept() (net.Conn, error) {
+func (l deadlineRecordingListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return conn{c, l.readDeadline}, err
+	return deadlineRecordingConn{c, l.readDeadline}, err
 }
 
-type conn struct {
+type deadlineRecordingConn struct {
 	net.Conn
 	readDeadline *atomic.Int64
 }
 
-func (c conn) SetReadDeadline(t time.Time) error {
+func (c deadlineRecordingConn) SetReadDeadline(t time.Time) error {
 	c.readDeadline.Store(t.UnixNano())
 	return c.Conn.SetReadDeadline(t)
 }
