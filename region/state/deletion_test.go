@@ -43,8 +43,8 @@ func TestEnded_IsDeletedByARemoval(t *testing.T) {
 	ap := w.regions[0]
 	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
 	w.now = w.now.Add(time.Second)
-	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.Comparable()) > 0 {
-		t.Errorf("the removal has left %q", ap.rows.Comparable())
+	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.FormatForComparison()) > 0 {
+		t.Errorf("the removal has left %q", ap.rows.FormatForComparison())
 	}
 }
 
@@ -67,8 +67,8 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 		}
 		write, rows := region.Write{Op: region.AddTag, Key: "k", Member: "y", MustExist: true}, state.NewRows()
 		rows.AddWriteReads(&write)
-		if ap.rows.Fill(rows); rows.AddExpiryReads(&write, w.now) {
-			ap.rows.Fill(rows)
+		if ap.rows.LoadReadSet(rows); rows.AddExpiryReads(&write, w.now) {
+			ap.rows.LoadReadSet(rows)
 		}
 		p := state.NewPlan(state.NewTx("ap", rows), region.Entry{Origin: ap.origin, Seq: 9, Deps: crdt.Vector{}}, 0, state.HLC)
 		if _, err := p.PlanWrite(&write); !errors.Is(err, c.want) || len(rows.Tags) > 1100 {

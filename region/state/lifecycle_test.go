@@ -168,11 +168,11 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	for i := range writes {
 		rows.AddWriteReads(&writes[i])
 	}
-	k.rows.Fill(rows)
+	k.rows.LoadReadSet(rows)
 	for i := range writes {
 		rows.AddExpiryReads(&writes[i], w.now)
 	}
-	k.rows.Fill(rows)
+	k.rows.LoadReadSet(rows)
 	log, deps := w.logs[k.origin], k.applied.Clone()
 	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
 	p := state.NewPlan(state.NewTx(k.origin.Region, rows), entry, k.floor, state.HLC)
@@ -211,7 +211,7 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
 			e, rows := next[0], k.newRows()
 			rows.AddEntryReads(e)
-			k.rows.Fill(rows)
+			k.rows.LoadReadSet(rows)
 			c := state.NewTx(k.origin.Region, rows)
 			c.ApplyEntry(e)
 			k.commit(rows, &c.Ledger)
@@ -254,13 +254,13 @@ func (k *memRegion) collectTombstones(ref region.Ref, h state.GCHorizon) {
 	rows := state.NewRows()
 	rows.AddTombstoneGCReads(ref)
 	for id := range k.rows {
-		if id.Name != "" {
-			rows.AddMemberRead(id.Class, state.Member{Key: id.Key, Name: id.Name})
-		} else if id.Class == region.Text && id.Part == "" {
+		if id.MemberName != "" {
+			rows.AddMemberRead(id.Class, state.Member{Key: id.Key, Name: id.MemberName})
+		} else if id.Class == region.Text && id.LifecyclePart == "" {
 			rows.AddTextRead(id.Key)
 		}
 	}
-	k.rows.Fill(rows)
+	k.rows.LoadReadSet(rows)
 	c := state.NewTx(k.origin.Region, rows)
 	k.floor = max(k.floor, c.CollectTombstones(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
@@ -282,7 +282,7 @@ func (w *lifecycleWorld) sweep(k *memRegion) {
 	w.logf("%s drops hidden rows", k.origin)
 	rows := state.NewRows()
 	rows.AddSweepReads(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
-	k.rows.Fill(rows)
+	k.rows.LoadReadSet(rows)
 	c := state.NewTx(k.origin.Region, rows)
 	c.SweepSoftDeleted()
 	c.FinishSweep(ref, k.applied)
@@ -304,7 +304,7 @@ func (w *lifecycleWorld) join(k *memRegion) {
 		w.fail("%v", err)
 	}
 	k.applied.Join(donor.applied)
-	k.floor, k.open = max(k.floor, donor.floor), k.rows.Live()
+	k.floor, k.open = max(k.floor, donor.floor), k.rows.CountLiveEvents()
 }
 
 func (w *lifecycleWorld) backUp(k *memRegion) {
@@ -327,12 +327,12 @@ func (w *lifecycleWorld) restore(k *memRegion) {
 }
 
 func (w *lifecycleWorld) check(k *memRegion) {
-	at, is := k.applied.Canonical(), k.rows.Comparable()
+	at, is := k.applied.Canonical(), k.rows.FormatForComparison()
 	if was, known := w.shown[at]; known && !slices.Equal(was, is) {
 		w.fail("at %s a region had\n%q, and %s has\n%q\n%+v", at, was, k.origin, is, k.rows.Sorted())
 	}
 	w.shown[at] = is
-	live := k.rows.Live()
+	live := k.rows.CountLiveEvents()
 	for key, open := range k.open {
 		if key.Origin.Region == k.origin.Region && open != live[key] {
 			w.fail("%s has %d rows of %v, and %d events without a verdict", k.origin, live[key], key, open)

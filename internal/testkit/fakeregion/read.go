@@ -45,7 +45,7 @@ func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (regio
 func (r *Region) Handle(_ context.Context, name string) (region.HandleState, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return region.ParseHandleState(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.faults.ReadError
+	return region.ParseHandleState(r.rows[memrows.RowID{Class: region.Handle, Key: name}].Register), r.faults.ReadError
 }
 
 // Reservations implements handles.Reader.

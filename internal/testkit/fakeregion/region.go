@@ -82,8 +82,8 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	rows := state.NewRows()
 	rows.Idempotency, rows.Context = r.idempotencyResults, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
 	rows.AddWriteReads(&w)
-	if r.rows.Fill(rows); rows.AddExpiryReads(&w, time.Now()) {
-		r.rows.Fill(rows)
+	if r.rows.LoadReadSet(rows); rows.AddExpiryReads(&w, time.Now()) {
+		r.rows.LoadReadSet(rows)
 	}
 	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.numEvents + 1, CommittedAt: time.Now(),

@@ -12,53 +12,55 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func classOf(c region.Class) class {
+func classOf(c region.Class) dataClass {
 	switch c {
 	case region.Profile:
-		return registers(func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile })
+		return registerClass(func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile })
 	case region.Counter:
-		return counters{}
+		return counterClass{}
 	case region.Tags:
-		return tags{}
+		return tagsClass{}
 	case region.Prefs:
-		return prefs{}
+		return prefsClass{}
 	case region.Handle:
-		return handles{func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle }}
+		return handleClass{func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle }}
 	case region.Text:
-		return texts{}
+		return textClass{}
 	case region.Stock:
-		return stocks{}
+		return stockClass{}
 	case region.Erasures:
-		return erasures{}
+		return erasureClass{}
 	}
 	panic(fmt.Sprintf("memrows lacks the class %s", c))
 }
 
 // registerClass implements a data class that stores one last-writer-wins register per key. The function selects the
 // class's rows in a transaction.
-type registers func(*state.Rows) map[string]*state.RowChange[crdt.Register]
+type registerClass func(*state.Rows) map[string]*state.RowChange[crdt.Register]
 
-func (registers) comparablePart(row state.Row) any        { return row.Register }
-func (registers) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+func (registerClass) convergentState(row state.Row) any { return row.Register }
+func (registerClass) originsOfLiveEvents(row state.Row) []crdt.Origin {
+	return []crdt.Origin{row.Register.Origin}
+}
 
-func (registers) part(row state.Row) (region.Field, bool) {
+func (registerClass) responseField(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Register.Value}, !row.Register.Null
 }
 
-func (cells registers) fill(rows *state.Rows, get getter) {
+func (cells registerClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for key, cell := range cells(rows) {
 		cell.Old = get(key, "").Register
 		cell.New = cell.Old
 	}
 }
 
-func (cells registers) changes(rows *state.Rows, put putter) {
+func (cells registerClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for key, cell := range cells(rows) {
-		put.register(key, "", cell)
+		put.recordRegisterChange(key, "", cell)
 	}
 }
 
-func (put putter) register(key, name string, cell *state.RowChange[crdt.Register]) {
+func (put changeRecorder) recordRegisterChange(key, name string, cell *state.RowChange[crdt.Register]) {
 	if now := cell.New; now.Meta != cell.Old.Meta {
 		put(key, name, func(r *state.Row) bool {
 			r.Register = now
@@ -73,16 +75,16 @@ func (read Reader) Profile(ctx context.Context, key string) (string, bool, error
 	return row.Register.Value, ok, err
 }
 
-type handles struct{ registers }
+type handleClass struct{ registerClass }
 
-func (handles) part(row state.Row) (region.Field, bool) {
+func (handleClass) responseField(row state.Row) (region.Field, bool) {
 	claimant := region.ParseHandleState(row.Register).Claimant
 	return region.Field{Value: claimant}, claimant != ""
 }
 
 // Reservations is the in-memory equivalent of store.Store.Reservations.
 func (r Rows) Reservations(limit int) (found []region.Reservation) {
-	for _, row := range r.where(func(id ID) bool { return id.Class == region.Handle }) {
+	for _, row := range r.where(func(id RowID) bool { return id.Class == region.Handle }) {
 		if reserved := region.ParseHandleState(row.Register).Reservation(row.Key); reserved != nil {
 			found = append(found, *reserved)
 		}
@@ -91,9 +93,9 @@ func (r Rows) Reservations(limit int) (found []region.Reservation) {
 	return found[:min(len(found), limit)]
 }
 
-type counters struct{}
+type counterClass struct{}
 
-func (counters) comparablePart(row state.Row) any {
+func (counterClass) convergentState(row state.Row) any {
 	left := crdt.Counter{}
 	for log := range row.Counter.Live() {
 		left[log] = row.Counter[log].Left()
@@ -101,20 +103,20 @@ func (counters) comparablePart(row state.Row) any {
 	return left
 }
 
-func (counters) liveOrigins(state.Row) []crdt.Origin { return nil }
+func (counterClass) originsOfLiveEvents(state.Row) []crdt.Origin { return nil }
 
-func (counters) part(row state.Row) (region.Field, bool) {
+func (counterClass) responseField(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Counter.Value().String()}, row.Counter.Exists()
 }
 
-func (counters) fill(rows *state.Rows, get getter) {
+func (counterClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for key, cell := range rows.Counter {
 		cell.Old = get(key, "").Counter
 		cell.New = maps.Clone(cell.Old)
 	}
 }
 
-func (counters) changes(rows *state.Rows, put putter) {
+func (counterClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for key, cell := range rows.Counter {
 		was, now := cell.Old, maps.Clone(cell.New)
 		put(key, "", func(r *state.Row) bool {
@@ -137,29 +139,29 @@ func (read Reader) Counter(ctx context.Context, key string) (string, error) {
 	return row.Counter.Value().String(), err
 }
 
-type tags struct{}
+type tagsClass struct{}
 
-func (tags) comparablePart(row state.Row) any { return row.Dots }
+func (tagsClass) convergentState(row state.Row) any { return row.Dots }
 
-func (tags) liveOrigins(row state.Row) (logs []crdt.Origin) {
+func (tagsClass) originsOfLiveEvents(row state.Row) (logs []crdt.Origin) {
 	for _, dot := range row.Dots {
 		logs = append(logs, dot.Origin)
 	}
 	return logs
 }
 
-func (tags) part(row state.Row) (region.Field, bool) {
+func (tagsClass) responseField(row state.Row) (region.Field, bool) {
 	return region.Field{Name: row.MemberName}, true
 }
 
-func (tags) fill(rows *state.Rows, get getter) {
+func (tagsClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for m, cell := range rows.Tags {
 		cell.Old = get(m.Key, m.Name).Dots
 		cell.New = slices.Clone(cell.Old)
 	}
 }
 
-func (tags) changes(rows *state.Rows, put putter) {
+func (tagsClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for m, cell := range rows.Tags {
 		named, now := slices.Concat(cell.Old, cell.New), slices.Clone(cell.New)
 		put(m.Key, m.Name, func(r *state.Row) bool {
@@ -175,38 +177,40 @@ func (tags) changes(rows *state.Rows, put putter) {
 
 // Tags returns the tags in the set key.
 func (read Reader) Tags(ctx context.Context, key string) (tags []string, err error) {
-	rows, err := read.content(ctx, region.Tags, key)
+	rows, err := read.dataRows(ctx, region.Tags, key)
 	for _, row := range rows {
 		tags = append(tags, row.MemberName)
 	}
 	return tags, err
 }
 
-type prefs struct{}
+type prefsClass struct{}
 
-func (prefs) comparablePart(row state.Row) any        { return row.Register }
-func (prefs) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+func (prefsClass) convergentState(row state.Row) any { return row.Register }
+func (prefsClass) originsOfLiveEvents(row state.Row) []crdt.Origin {
+	return []crdt.Origin{row.Register.Origin}
+}
 
-func (prefs) part(row state.Row) (region.Field, bool) {
+func (prefsClass) responseField(row state.Row) (region.Field, bool) {
 	return region.Field{Name: row.MemberName, Value: row.Register.Value, Null: row.Register.Null}, true
 }
 
-func (prefs) fill(rows *state.Rows, get getter) {
+func (prefsClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for m, cell := range rows.Prefs {
 		cell.Old = get(m.Key, m.Name).Register
 		cell.New = cell.Old
 	}
 }
 
-func (prefs) changes(rows *state.Rows, put putter) {
+func (prefsClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for m, cell := range rows.Prefs {
-		put.register(m.Key, m.Name, cell)
+		put.recordRegisterChange(m.Key, m.Name, cell)
 	}
 }
 
 // Prefs returns the fields of the prefs object key, without removed ones, and whether the object exists.
 func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
-	rows, err := read.content(ctx, region.Prefs, key)
+	rows, err := read.dataRows(ctx, region.Prefs, key)
 	for _, row := range rows {
 		if !row.Register.Null {
 			fields = append(fields, region.Field{Name: row.MemberName, Value: row.Register.Value})

@@ -8,26 +8,26 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-type erasures struct{}
+type erasureClass struct{}
 
 // convergentState returns the part of an erasure request that must be equal in all regions. It omits the list of
 // regions that have finished, because a restored region ignores its own name in that list. It sorts the keys to erase,
 // as a merge does.
-func (erasures) comparablePart(row state.Row) any {
+func (erasureClass) convergentState(row state.Row) any {
 	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), AffectedEntries: row.Erasure.AffectedEntries}
 }
 
-func (erasures) liveOrigins(state.Row) []crdt.Origin { return nil }
-func (erasures) part(state.Row) (region.Field, bool) { return region.Field{}, false }
+func (erasureClass) originsOfLiveEvents(state.Row) []crdt.Origin  { return nil }
+func (erasureClass) responseField(state.Row) (region.Field, bool) { return region.Field{}, false }
 
-func (erasures) fill(rows *state.Rows, get getter) {
+func (erasureClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for id, cell := range rows.Erasures {
 		cell.Old = get(id, "").Erasure
 		cell.New = cell.Old
 	}
 }
 
-func (erasures) changes(rows *state.Rows, put putter) {
+func (erasureClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for id, cell := range rows.Erasures {
 		if now := cell.New; now != cell.Old {
 			put(id, "", func(r *state.Row) bool { r.Erasure = now; return true })
@@ -37,11 +37,11 @@ func (erasures) changes(rows *state.Rows, put putter) {
 
 // Erasure returns the erasure with the given ID, or nil.
 func (r Rows) Erasure(id string) *region.Erasure {
-	return r[ID{Class: region.Erasures, Key: id}].Erasure
+	return r[RowID{Class: region.Erasures, Key: id}].Erasure
 }
 
 // RowsOfClass returns the sorted rows of a data class, including rows of deleted records that await garbage collection.
-func (r Rows) Class(class region.Class) (rows []state.Row) {
+func (r Rows) RowsOfClass(class region.Class) (rows []state.Row) {
 	for id, row := range r {
 		if id.Class == class {
 			rows = append(rows, row)
@@ -51,23 +51,23 @@ func (r Rows) Class(class region.Class) (rows []state.Row) {
 	return rows
 }
 
-// IsRelease reports whether row is the tombstone of a released handle.
-func IsRelease(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
+// IsReleasedHandle reports whether row is the tombstone of a released handle.
+func IsReleasedHandle(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
 // InAnySpan reports whether the string text lies in one of the key ranges in spans.
-func Within(spans []region.KeyRange, text string) bool {
+func InAnySpan(spans []region.KeyRange, text string) bool {
 	return slices.ContainsFunc(spans, func(s region.KeyRange) bool { return s.From <= text && text < s.Below })
 }
 
 // RecordsInSpans returns, in order, the records of a data class that lie in the given key ranges and still have a row,
 // even if only a tombstone.
-func (r Rows) Remnants(class region.Class, spans region.ErasureRanges) (found []region.ErasureMatch) {
-	for _, row := range r.Class(class) {
+func (r Rows) RecordsInSpans(class region.Class, spans region.ErasureRanges) (found []region.ErasureMatch) {
+	for _, row := range r.RowsOfClass(class) {
 		claimant := region.ParseHandleState(row.Register).Claimant
 		switch {
-		case class == region.Handle && (Within(spans.HandleNames, row.Key) || Within(spans.Claimants, claimant)):
-			found = append(found, region.ErasureMatch{Key: row.Key, Claimant: claimant, NeedsDeletion: !IsRelease(row)})
-		case class != region.Handle && Within(spans.Keys, row.Key):
+		case class == region.Handle && (InAnySpan(spans.HandleNames, row.Key) || InAnySpan(spans.Claimants, claimant)):
+			found = append(found, region.ErasureMatch{Key: row.Key, Claimant: claimant, NeedsDeletion: !IsReleasedHandle(row)})
+		case class != region.Handle && InAnySpan(spans.Keys, row.Key):
 			found = append(found, region.ErasureMatch{Key: row.Key, NeedsDeletion: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
 		}
 	}

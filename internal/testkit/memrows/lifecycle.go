@@ -15,8 +15,8 @@ import (
 // Lifecycle returns the deletion and expiry state of the record ref.
 func (r Rows) Lifecycle(ref region.Ref) (lifecycle state.Lifecycle) {
 	for id, row := range r {
-		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
-			lifecycle.MergeEncodedRegister(id.Part, row.Register)
+		if id.LifecyclePart != "" && id.Class == ref.Class && id.Key == ref.Key {
+			lifecycle.MergeEncodedRegister(id.LifecyclePart, row.Register)
 		}
 	}
 	return lifecycle
@@ -25,7 +25,7 @@ func (r Rows) Lifecycle(ref region.Ref) (lifecycle state.Lifecycle) {
 // LifecycleRows returns the tombstone and expiry rows of all records, sorted by record.
 func (r Rows) LifecycleRows() (parts []state.Row) {
 	for id, row := range r {
-		if id.Part != "" {
+		if id.LifecyclePart != "" {
 			parts = append(parts, row)
 		}
 	}
@@ -33,14 +33,14 @@ func (r Rows) LifecycleRows() (parts []state.Row) {
 	return parts
 }
 
-// IsExpiry reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
-func IsExpiry(row state.Row) bool {
+// IsExpiryRow reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
+func IsExpiryRow(row state.Row) bool {
 	return row.LifecycleRowName == state.ExpiryRowName && !row.Register.Null
 }
 
 // withoutDeletedContent returns the row without the content that is deleted but not yet garbage-collected. It also
 // reports whether the row belongs in a snapshot.
-func (r Rows) visible(row state.Row) (state.Row, bool) {
+func (r Rows) withoutDeletedContent(row state.Row) (state.Row, bool) {
 	if row.LifecycleRowName != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
 		return row, !strings.HasPrefix(row.LifecycleRowName, state.SoftDeletedRowPrefix)
 	}
@@ -50,24 +50,24 @@ func (r Rows) visible(row state.Row) (state.Row, bool) {
 		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), lifecycle.IsSoftDeleted)
 		return row, len(row.Dots) > 0
 	case region.Text:
-		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return hidesRun(&lifecycle, run) })
+		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return deletionHidesTextRun(&lifecycle, run) })
 		return row, len(row.Runs) > 0
 	}
 	return row, !lifecycle.IsFieldSoftDeleted(row.Register)
 }
 
-func hidesRun(lifecycle *state.Lifecycle, run text.Run) bool {
+func deletionHidesTextRun(lifecycle *state.Lifecycle, run text.Run) bool {
 	return run.N > 0 && lifecycle.IsSoftDeleted(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
 }
 
-func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
+func textRunName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
 
-func within(r state.MemberRange, name string) bool { return r.First <= name && name <= r.Last }
+func inMemberRange(r state.MemberRange, name string) bool { return r.First <= name && name <= r.Last }
 
 // MemberNames returns the names of a record's tags, fields or text runs, in the order of the database's index. It
 // includes deleted ones that await garbage collection.
-func (r Rows) Members(ref region.Ref) (names []string) {
-	for _, row := range r.Class(ref.Class) {
+func (r Rows) MemberNames(ref region.Ref) (names []string) {
+	for _, row := range r.RowsOfClass(ref.Class) {
 		if row.Key != ref.Key || row.LifecycleRowName != "" {
 			continue
 		}
@@ -76,7 +76,7 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 		}
 		for _, run := range row.Runs {
 			if run.N > 0 {
-				names = append(names, runName(run))
+				names = append(names, textRunName(run))
 			}
 		}
 	}
@@ -88,7 +88,7 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
 	for ref, n := range most {
-		all := r.Members(ref)
+		all := r.MemberNames(ref)
 		names[ref] = all[:min(len(all), n)]
 	}
 	return names, nil
@@ -101,8 +101,8 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 		for name := range r.Lifecycle(ref).RevivableWrites {
 			fields = append(fields, state.Member{Key: key, Name: name})
 		}
-		for _, name := range r.Members(ref) {
-			field := r[ID{Class: region.Prefs, Key: key, Name: name}].Register
+		for _, name := range r.MemberNames(ref) {
+			field := r[RowID{Class: region.Prefs, Key: key, MemberName: name}].Register
 			if last, listed := after[field.Origin]; listed && field.Seq > last {
 				fields = append(fields, state.Member{Key: key, Name: name})
 			}
@@ -113,11 +113,11 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 
 // loadLifecycles loads the tombstones and expiries of the records in a transaction's read set. It also adds to the read
 // set the tags and fields that the transaction needs but cannot name in advance.
-func (r Rows) fillLifecycles(rows *state.Rows) {
+func (r Rows) loadLifecycles(rows *state.Rows) {
 	_ = rows.ResolveMembers(r) // listing in-memory rows cannot fail
 	for _, swept := range rows.Sweep.Ranges {
-		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
-			if within(swept, name) && rows.Sweep.Class != region.Text {
+		for _, name := range r.MemberNames(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
+			if inMemberRange(swept, name) && rows.Sweep.Class != region.Text {
 				rows.AddMemberRead(rows.Sweep.Class, state.Member{Key: swept.Key, Name: name})
 			}
 		}
@@ -130,11 +130,11 @@ func (r Rows) fillLifecycles(rows *state.Rows) {
 	}
 }
 
-func lifecycleChanges(rows *state.Rows) (changes []Change) {
+func lifecycleChanges(rows *state.Rows) (changes []RowChange) {
 	for class, cells := range rows.Lifecycles {
 		for key, cell := range cells {
 			for part, now := range state.ChangedLifecycleRows(&cell.Old, &cell.New) {
-				changes = append(changes, Change{ID{Class: class, Key: key, Part: part}, func(r *state.Row) bool {
+				changes = append(changes, RowChange{RowID{Class: class, Key: key, LifecyclePart: part}, func(r *state.Row) bool {
 					r.Register = now
 					return !now.Empty()
 				}})
@@ -147,14 +147,14 @@ func lifecycleChanges(rows *state.Rows) (changes []Change) {
 // Expires returns the expiry of the record ref, or "" if it has none.
 func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
 	rows, err := read(ctx, ref.Class, ref.Key)
-	if at := slices.IndexFunc(rows, IsExpiry); at >= 0 {
+	if at := slices.IndexFunc(rows, IsExpiryRow); at >= 0 {
 		return region.Expiry(rows[at].Register.Value), err
 	}
 	return "", err
 }
 
 // dataRows returns the rows of a record, except for its tombstone and expiry rows.
-func (read Reader) content(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
+func (read Reader) dataRows(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
 	rows, err := read(ctx, class, key)
 	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.LifecycleRowName != "" }), err
 }

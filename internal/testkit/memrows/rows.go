@@ -14,54 +14,54 @@ import (
 )
 
 // Rows holds the rows of one database. Rows are never modified in place, so maps.Clone makes an independent copy.
-type Rows map[ID]state.Row
+type Rows map[RowID]state.Row
 
 // RowID is the primary key of a row.
-type ID struct {
-	Class     region.Class
-	Key, Name string
-	Part      string // the name of a tombstone or expiry row; "" for a data row
+type RowID struct {
+	Class           region.Class
+	Key, MemberName string
+	LifecyclePart   string // the name of a tombstone or expiry row; "" for a data row
 }
 
 // RowChange is a modification that a commit makes to one row.
-type Change struct {
-	ID
-	edit edit
+type RowChange struct {
+	RowID
+	edit rowEdit
 }
 
 // rowEdit modifies a row in place. It returns false if the row has become empty and must be deleted.
-type edit func(*state.Row) (left bool)
+type rowEdit func(*state.Row) (left bool)
 
-// class is the behaviour that differs between data classes.
-type class interface {
+// dataClass is the behaviour that differs between data classes.
+type dataClass interface {
 	// loadReadSet loads the rows in a transaction's read set. emitChanges passes the transaction's modifications to
 	// put.
-	fill(rows *state.Rows, get getter)
-	changes(rows *state.Rows, put putter)
-	// comparablePart returns the part of row that must be equal in all regions (I7).
-	comparablePart(row state.Row) any
+	loadReadSet(rows *state.Rows, get rowGetter)
+	emitChanges(rows *state.Rows, put changeRecorder)
+	// convergentState returns the part of row that must be equal in all regions (I7).
+	convergentState(row state.Row) any
 	// responseField returns the field that the row contributes to a read of its record; callers omit a Null field. The
 	// result exists reports whether the row makes the record count as existing.
-	part(row state.Row) (part region.Field, exists bool)
+	responseField(row state.Row) (part region.Field, exists bool)
 	// originsOfLiveEvents returns the originating log of each write whose effect is still in the row, for the
 	// accounting of events (I9).
-	liveOrigins(row state.Row) []crdt.Origin
+	originsOfLiveEvents(row state.Row) []crdt.Origin
 }
 
 // A rowGetter reads a row of one data class. A changeRecorder records a modification of such a row.
 type (
-	getter func(key, name string) state.Row
-	putter func(key, name string, e edit)
+	rowGetter      func(key, name string) state.Row
+	changeRecorder func(key, name string, e rowEdit)
 )
 
-// Fill loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
-func (r Rows) Fill(rows *state.Rows) {
-	r.fillLifecycles(rows)
+// LoadReadSet loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
+func (r Rows) LoadReadSet(rows *state.Rows) {
+	r.loadLifecycles(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
-		classOf(c).fill(rows, func(key, name string) state.Row {
-			row := r[ID{Class: c, Key: key, Name: name}]
+		classOf(c).loadReadSet(rows, func(key, name string) state.Row {
+			row := r[RowID{Class: c, Key: key, MemberName: name}]
 			if c == region.Text { // only texts need filtering here; the transaction itself drops deleted tags and fields
-				row, _ = r.visible(row)
+				row, _ = r.withoutDeletedContent(row)
 			}
 			return row
 		})
@@ -69,38 +69,38 @@ func (r Rows) Fill(rows *state.Rows) {
 }
 
 // Changes returns the modifications made to rows since they were read. The caller may keep using rows.
-func Changes(rows *state.Rows) (changes []Change) {
+func Changes(rows *state.Rows) (changes []RowChange) {
 	for _, c := range append(region.Classes(), region.Erasures) {
-		classOf(c).changes(rows, func(key, name string, e edit) {
-			changes = append(changes, Change{ID{Class: c, Key: key, Name: name}, e})
+		classOf(c).emitChanges(rows, func(key, name string, e rowEdit) {
+			changes = append(changes, RowChange{RowID{Class: c, Key: key, MemberName: name}, e})
 		})
 	}
 	return append(changes, lifecycleChanges(rows)...)
 }
 
 // Apply applies the change to its row, and deletes the row if it has become empty.
-func (r Rows) Apply(c Change) {
-	row := r[c.ID]
-	row.Class, row.Key, row.MemberName, row.LifecycleRowName = c.Class, c.Key, c.Name, c.Part
-	if delete(r, c.ID); c.edit(&row) {
-		r[c.ID] = row
+func (r Rows) Apply(c RowChange) {
+	row := r[c.RowID]
+	row.Class, row.Key, row.MemberName, row.LifecycleRowName = c.Class, c.Key, c.MemberName, c.LifecyclePart
+	if delete(r, c.RowID); c.edit(&row) {
+		r[c.RowID] = row
 	}
 }
 
 // Sorted returns the rows that a snapshot contains, in snapshot order.
-func (r Rows) Sorted() []state.Row { return r.where(func(ID) bool { return true }) }
+func (r Rows) Sorted() []state.Row { return r.where(func(RowID) bool { return true }) }
 
 // ForKey returns the rows of one record, without deleted content that awaits garbage collection.
 func (r Rows) ForKey(class region.Class, key string) []state.Row {
-	return r.where(func(id ID) bool { return id.Class == class && id.Key == key })
+	return r.where(func(id RowID) bool { return id.Class == class && id.Key == key })
 }
 
-func (r Rows) where(match func(ID) bool) (rows []state.Row) {
+func (r Rows) where(match func(RowID) bool) (rows []state.Row) {
 	for id := range r {
 		if !match(id) {
 			continue
 		}
-		if row, left := r.visible(r[id]); left {
+		if row, left := r.withoutDeletedContent(r[id]); left {
 			rows = append(rows, row)
 		}
 	}
@@ -111,11 +111,11 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 // FormatForComparison formats, in order, the rows that must be equal in regions with the same version vector (I7).
 // Tombstones are omitted. Each prefs object gets an extra line, because it exists even if all of its fields were
 // removed.
-func (r Rows) Comparable() (shown []string) {
+func (r Rows) FormatForComparison() (shown []string) {
 	rows := r.Sorted()
 	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.MinFormat() >= format.Erasure
 	for _, row := range rows {
-		if purgesReleases && IsRelease(row) {
+		if purgesReleases && IsReleasedHandle(row) {
 			continue
 		}
 		if object := "prefs " + row.Key; row.Class == region.Prefs && row.LifecycleRowName == "" && !slices.Contains(shown, object) {
@@ -130,21 +130,21 @@ func (r Rows) Comparable() (shown []string) {
 
 func isTombstone(row state.Row) bool {
 	if row.LifecycleRowName != "" {
-		return !IsExpiry(row)
+		return !IsExpiryRow(row)
 	}
 	return row.Class == region.Prefs && row.Register.Null || row.Class == region.Counter && !row.Counter.Exists()
 }
 
 func compare(a, b state.Row) int { return a.Compare(&b) }
 
-// Live counts the events whose effects the rows still hold, by log and class.
-func (r Rows) Live() map[state.LedgerKey]int64 {
+// CountLiveEvents counts the events whose effects the rows still hold, by log and class.
+func (r Rows) CountLiveEvents() map[state.LedgerKey]int64 {
 	n := map[state.LedgerKey]int64{}
 	for _, row := range r {
 		if row.LifecycleRowName != "" {
 			continue
 		}
-		for _, log := range classOf(row.Class).liveOrigins(row) {
+		for _, log := range classOf(row.Class).originsOfLiveEvents(row) {
 			n[state.LedgerKey{Origin: log, Class: row.Class}]++
 		}
 	}
@@ -156,7 +156,7 @@ func Format(row state.Row) string {
 	if row.LifecycleRowName != "" {
 		return fmt.Sprint(&row, row.Register)
 	}
-	return fmt.Sprint(&row, classOf(row.Class).comparablePart(row))
+	return fmt.Sprint(&row, classOf(row.Class).convergentState(row))
 }
 
 // Reader returns the rows of a record, as Rows.ForKey does. It implements the methods of api.Reader that need only
@@ -165,7 +165,7 @@ type Reader func(ctx context.Context, class region.Class, key string) ([]state.R
 
 // singleRow reads a record that has at most one data row.
 func (read Reader) singleRow(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
-	rows, err := read.content(ctx, class, key)
+	rows, err := read.dataRows(ctx, class, key)
 	if len(rows) == 0 {
 		return row, false, err
 	}

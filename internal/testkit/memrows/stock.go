@@ -9,23 +9,23 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-type stocks struct{}
+type stockClass struct{}
 
-func (stocks) comparablePart(row state.Row) any    { return row.Stock }
-func (stocks) liveOrigins(state.Row) []crdt.Origin { return nil }
+func (stockClass) convergentState(row state.Row) any           { return row.Stock }
+func (stockClass) originsOfLiveEvents(state.Row) []crdt.Origin { return nil }
 
-func (stocks) part(row state.Row) (region.Field, bool) {
+func (stockClass) responseField(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Stock.String()}, true
 }
 
-func (stocks) fill(rows *state.Rows, get getter) {
+func (stockClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for key, cell := range rows.Stock {
 		cell.Old = get(key, "").Stock
 		cell.New = cell.Old
 	}
 }
 
-func (stocks) changes(rows *state.Rows, put putter) {
+func (stockClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for key, cell := range rows.Stock {
 		if now := cell.New; !maps.Equal(now, cell.Old) {
 			put(key, "", func(r *state.Row) bool { r.Stock = now; return true })
@@ -40,4 +40,4 @@ func (read Reader) Stock(ctx context.Context, key string) (crdt.Stock, error) {
 }
 
 // Stock returns the state of the stock (inventory count) key, or nil if there is none.
-func (r Rows) Stock(key string) crdt.Stock { return r[ID{Class: region.Stock, Key: key}].Stock }
+func (r Rows) Stock(key string) crdt.Stock { return r[RowID{Class: region.Stock, Key: key}].Stock }

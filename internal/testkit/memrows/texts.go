@@ -11,30 +11,32 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-type texts struct{}
+type textClass struct{}
 
-func (texts) comparablePart(row state.Row) any    { return charsWithIDs(row.Runs) }
-func (texts) liveOrigins(state.Row) []crdt.Origin { return nil }
+func (textClass) convergentState(row state.Row) any           { return charsWithIDs(row.Runs) }
+func (textClass) originsOfLiveEvents(state.Row) []crdt.Origin { return nil }
 
-func (texts) part(row state.Row) (region.Field, bool) {
+func (textClass) responseField(row state.Row) (region.Field, bool) {
 	value := text.New(row.Runs).String()
 	return region.Field{Value: value}, value != ""
 }
 
-func (texts) fill(rows *state.Rows, get getter) {
+func (textClass) loadReadSet(rows *state.Rows, get rowGetter) {
 	for key := range rows.Text {
 		rows.Text[key] = text.New(get(key, "").Runs)
 	}
 }
 
-func (texts) changes(rows *state.Rows, put putter) {
+func (textClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	for _, swept := range rows.Sweep.Ranges {
 		hidden := state.Lifecycle{SoftDeletedUpTo: rows.SoftDeletedUpTo(swept)}
 		if rows.Sweep.Class != region.Text {
 			break
 		}
 		put(swept.Key, "", func(r *state.Row) bool {
-			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run text.Run) bool { return within(swept, runName(run)) && hidesRun(&hidden, run) })
+			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run text.Run) bool {
+				return inMemberRange(swept, textRunName(run)) && deletionHidesTextRun(&hidden, run)
+			})
 			return len(r.Runs) > 0
 		})
 	}
@@ -56,7 +58,7 @@ func (texts) changes(rows *state.Rows, put putter) {
 
 // Text returns the content of the text record key, without deleted content that awaits garbage collection.
 func (r Rows) Text(key string) string {
-	row, _ := r.visible(r[ID{Class: region.Text, Key: key}])
+	row, _ := r.withoutDeletedContent(r[RowID{Class: region.Text, Key: key}])
 	return text.New(row.Runs).String()
 }
 

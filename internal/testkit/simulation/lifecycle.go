@@ -54,7 +54,7 @@ func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.
 		return nil, err
 	}
 	for _, row := range t.rows.LifecycleRows() {
-		if memrows.IsExpiry(row) == ends {
+		if memrows.IsExpiryRow(row) == ends {
 			parts = append(parts, store.LifecycleRow{Ref: region.Ref{Class: row.Class, Key: row.Key}, PartName: row.LifecycleRowName, Register: row.Register})
 		}
 	}
@@ -68,9 +68,9 @@ func (d *simStore) ListRecordMembers(ctx context.Context, class region.Class, ke
 		return nil, err
 	}
 	for _, key := range keys {
-		for _, name := range t.rows.Members(region.Ref{Class: class, Key: key}) {
+		for _, name := range t.rows.MemberNames(region.Ref{Class: class, Key: key}) {
 			if key != after.Key || name > after.Name {
-				rows := max(1, len(t.rows[memrows.ID{Class: class, Key: key, Name: name}].Dots))
+				rows := max(1, len(t.rows[memrows.RowID{Class: class, Key: key, MemberName: name}].Dots))
 				members = append(members, slices.Repeat([]state.Member{{Key: key, Name: name}}, rows)...)
 			}
 		}

@@ -205,7 +205,7 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 		}
 		seen.Traces = append(seen.Traces, m.tracesOf(p)...)
 		for _, field := range p.laterFields {
-			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.forceRemoved) == 0 && !w.lostSingleRegionLog() {
+			if rows[memrows.RowID{Class: region.Prefs, Key: p.name + "/plain", MemberName: field}].Register.Empty() && len(w.forceRemoved) == 0 && !w.lostSingleRegionLog() {
 				seen.Missing = append(seen.Missing, fmt.Sprintf("%s: %s of %s, written after the deletion", name, field, p.name))
 			}
 		}
@@ -217,6 +217,6 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 // skewed clock. Regions keep such a tombstone until that time, so the erasure cannot finish.
 func (w *World) hasFutureTombstone(rows memrows.Rows, p *person) bool {
 	return slices.ContainsFunc(rows.LifecycleRows(), func(part state.Row) bool {
-		return strings.Contains(part.Key, p.name) && !memrows.IsExpiry(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
+		return strings.Contains(part.Key, p.name) && !memrows.IsExpiryRow(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
 	})
 }

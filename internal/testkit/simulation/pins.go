@@ -62,7 +62,7 @@ func (t *tables) replicatedRows() memrows.Rows {
 		return t.rows
 	}
 	rows := maps.Clone(t.rows)
-	maps.DeleteFunc(rows, func(id memrows.ID, _ state.Row) bool { return t.pins.IsPinned(id.Class, id.Key) })
+	maps.DeleteFunc(rows, func(id memrows.RowID, _ state.Row) bool { return t.pins.IsPinned(id.Class, id.Key) })
 	return rows
 }
 

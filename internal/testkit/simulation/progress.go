@@ -43,8 +43,8 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 	for _, row := range t.rows {
 		expiry := region.Expiry(row.Register.Value)
 		switch {
-		case memrows.IsExpiry(row) && t.pins.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
-			memrows.IsExpiry(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
+		case memrows.IsExpiryRow(row) && t.pins.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
+			memrows.IsExpiryRow(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.LifecycleRowName != "" || !row.Class.Deletable():
 		case !slices.ContainsFunc(t.rows.ForKey(row.Class, row.Key), func(r state.Row) bool { return memrows.Format(r) == memrows.Format(row) }):

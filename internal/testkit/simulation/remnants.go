@@ -27,7 +27,7 @@ func (d *simStore) Erasures(_ context.Context, stage region.ErasureStage, after 
 	if err != nil {
 		return nil, err
 	}
-	for _, row := range t.rows.Class(region.Erasures) {
+	for _, row := range t.rows.RowsOfClass(region.Erasures) {
 		if row.Erasure.InStage(stage) && row.Key > after.ID && len(page) < limit {
 			page = append(page, store.Erasure{ID: row.Key, Erasure: row.Erasure})
 		}
@@ -40,7 +40,7 @@ func (d *simStore) FindErasable(_ context.Context, class region.Class, spans reg
 	if err != nil {
 		return nil, err
 	}
-	found := slices.DeleteFunc(t.rows.Remnants(class, region.ErasureRanges{Keys: spans.Keys, HandleNames: spans.HandleNames}), func(r region.ErasureMatch) bool { return r.Key <= after })
+	found := slices.DeleteFunc(t.rows.RecordsInSpans(class, region.ErasureRanges{Keys: spans.Keys, HandleNames: spans.HandleNames}), func(r region.ErasureMatch) bool { return r.Key <= after })
 	return found[:min(len(found), limit)], nil
 }
 
@@ -52,7 +52,7 @@ func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.KeyRange,
 	order := func(a, b region.ErasureMatch) int {
 		return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key))
 	}
-	found := slices.DeleteFunc(t.rows.Remnants(region.Handle, region.ErasureRanges{Claimants: spans}), func(r region.ErasureMatch) bool { return order(r, after) <= 0 })
+	found := slices.DeleteFunc(t.rows.RecordsInSpans(region.Handle, region.ErasureRanges{Claimants: spans}), func(r region.ErasureMatch) bool { return order(r, after) <= 0 })
 	slices.SortFunc(found, order)
 	return found[:min(len(found), limit)], nil
 }
@@ -80,10 +80,10 @@ func (d *simStore) AnalyzeTables(context.Context) error { return nil }
 
 func spansCoverConflict(spans region.ErasureRanges, c state.Conflict) bool {
 	if c.Class != region.Handle {
-		return memrows.Within(spans.Keys, c.Key)
+		return memrows.InAnySpan(spans.Keys, c.Key)
 	}
 	lost, won := c.Claimants()
-	return lost+won == "" || memrows.Within(spans.HandleNames, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
+	return lost+won == "" || memrows.InAnySpan(spans.HandleNames, c.Key) || memrows.InAnySpan(spans.Claimants, lost) || memrows.InAnySpan(spans.Claimants, won)
 }
 
 // ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation these are only
@@ -105,8 +105,8 @@ func (d *simStore) ReleasedHandles(_ context.Context, after string, limit int) (
 	if err != nil {
 		return nil, err
 	}
-	for _, row := range t.rows.Class(region.Handle) {
-		if memrows.IsRelease(row) && row.Key > after && len(page) < limit {
+	for _, row := range t.rows.RowsOfClass(region.Handle) {
+		if memrows.IsReleasedHandle(row) && row.Key > after && len(page) < limit {
 			page = append(page, store.LifecycleRow{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
 		}
 	}

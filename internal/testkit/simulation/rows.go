@@ -63,7 +63,7 @@ func (d *simStore) Handle(ctx context.Context, name string) (region.HandleState,
 	if err != nil {
 		return region.HandleState{}, err
 	}
-	return region.ParseHandleState(t.rows[memrows.ID{Class: region.Handle, Key: name}].Register), nil
+	return region.ParseHandleState(t.rows[memrows.RowID{Class: region.Handle, Key: name}].Register), nil
 }
 
 func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reservation, error) {

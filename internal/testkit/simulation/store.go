@@ -88,7 +88,7 @@ func (d *simStore) Ledger(ctx context.Context) (rows []region.LedgerRow, err err
 	if err != nil {
 		return nil, err
 	}
-	live := t.rows.Live()
+	live := t.rows.CountLiveEvents()
 	for ledgerKey, sum := range t.ledger {
 		rows = append(rows, region.LedgerRow{
 			Class: ledgerKey.Class.String(), Origin: ledgerKey.Origin.String(), Committed: sum.Committed, Live: live[ledgerKey], Merged: sum.Merged,
@@ -110,7 +110,7 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 	own := t.head
 	head.Logs[own.Origin] = region.LogProgress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
-		if at.Part == "" {
+		if at.LifecyclePart == "" {
 			head.Format = max(head.Format, at.Class.MinFormat())
 		}
 	}

@@ -112,7 +112,7 @@ func (t *tables) stored() crdt.Vector {
 
 // fill loads the rows in a transaction's read set.
 func (t *tables) fill(rows *state.Rows) {
-	t.rows.Fill(rows)
+	t.rows.LoadReadSet(rows)
 	for key, cell := range rows.Idempotency {
 		cell.Old, cell.New = t.idempotency[key], t.idempotency[key]
 	}
@@ -165,7 +165,7 @@ func (t *tables) addToLedger(ledgerKey state.LedgerKey, tally state.EventCounts)
 // balanceLedger adjusts the event counts (the ledger) of the named region's logs to match the rows after a snapshot is
 // installed, as store.SnapshotInstallTx does.
 func (t *tables) balanceLedger(name string) {
-	live := t.rows.Live()
+	live := t.rows.CountLiveEvents()
 	for ledgerKey := range t.ledger {
 		live[ledgerKey] += 0
 	}
@@ -189,9 +189,9 @@ func (t *tables) comparableRows() []string {
 	rows := t.replicatedRows()
 	if t.head.MaxAppliedFormat >= format.Erasure {
 		rows = maps.Clone(rows)
-		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
+		maps.DeleteFunc(rows, func(_ memrows.RowID, row state.Row) bool { return memrows.IsReleasedHandle(row) })
 	}
-	return rows.Comparable()
+	return rows.FormatForComparison()
 }
 
 // digest returns a hash of the rows that must be equal in regions with the same vector (I7).

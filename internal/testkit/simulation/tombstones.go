@@ -53,7 +53,7 @@ func (w *World) checkNoTombstones(before time.Time) error {
 			ahead := func(p state.Row) bool {
 				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.LifecycleRowName, p.Register).Stamp > crdt.StampAt(before)
 			}
-			lasts := memrows.IsExpiry(part) && !region.Expiry(part.Register.Value).Passed(before)
+			lasts := memrows.IsExpiryRow(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
 				return audit.BrokenPromisef("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
 			}
