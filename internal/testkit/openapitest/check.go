@@ -23,7 +23,7 @@ import (
 // description.
 var invalidRequestProblem = regexp.MustCompile(`"/problems/(malformed|bad-key|cross-origin|foreign-host|no-route|no-region|wrong-method|too-slow|too-large|wrong-type|impossible|head-too-large)"`)
 
-const ndjson = "application/x-ndjson"
+const ndjsonContentType = "application/x-ndjson"
 
 // decodeNDJSON decodes an NDJSON body as a list of values.
 func decodeNDJSON(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filter.EncodingFn) (any, error) {
@@ -56,12 +56,12 @@ func (d *Description) CheckValue(t testing.TB, schema, text string) {
 // violates it. The parameter body is the body of resp. A request with a body must have GetBody.
 func (d *Description) Check(t testing.TB, sent *http.Request, resp *http.Response, body []byte) {
 	t.Helper()
-	if err := d.compare(sent, resp, body); err != nil {
+	if err := d.validateExchange(sent, resp, body); err != nil {
 		t.Errorf("%s %.200s, %d %.300s: not as in openapi.yaml: %.2000v", sent.Method, sent.URL.RequestURI(), resp.StatusCode, body, err)
 	}
 }
 
-func (d *Description) compare(sent *http.Request, resp *http.Response, body []byte) error {
+func (d *Description) validateExchange(sent *http.Request, resp *http.Response, body []byte) error {
 	req, err := normalizeRequest(sent)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 		MultiError: true, SkipSettingDefaults: true, RejectWhenRequestBodyNotSpecified: true,
 		IncludeResponseStatus: true, ExcludeResponseBody: sent.Method == http.MethodHead,
 	}}
-	in.Route, in.PathParams = d.find(req, resp.StatusCode, body)
+	in.Route, in.PathParams = d.findRoute(req, resp.StatusCode, body)
 	if resp.StatusCode != http.StatusMethodNotAllowed && !invalidRequestProblem.Match(body) {
 		err = errors.Join(openapi3filter.ValidateRequest(req.Context(), in), checkUndocumentedRequest(in))
 	}
@@ -102,21 +102,21 @@ func normalizeRequest(sent *http.Request) (*http.Request, error) {
 	req.Body, req.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	switch said := req.Header.Get("Content-Type"); {
 	case req.URL.Path == "/batch", req.URL.Path == "/read":
-		req.Header.Set("Content-Type", ndjson)
+		req.Header.Set("Content-Type", ndjsonContentType)
 	case said == "" || said == "application/x-www-form-urlencoded": // curl sends this Content-Type by default
 		req.Header.Set("Content-Type", "application/json")
 	}
 	return req, nil
 }
 
-// find returns the operation that req addresses, and its path parameters. If there is none, it returns an operation
+// findRoute returns the operation that req addresses, and its path parameters. If there is none, it returns an operation
 // that allows only the responses for an unknown route, a wrong method and a missing key.
-func (d *Description) find(req *http.Request, status int, body []byte) (*routers.Route, map[string]string) {
+func (d *Description) findRoute(req *http.Request, status int, body []byte) (*routers.Route, map[string]string) {
 	route, params, err := d.router.FindRoute(req)
 	noRoute := status == http.StatusNotFound && bytes.Contains(body, []byte(`"/problems/no-route"`))
 	if err != nil || noRoute || status == http.StatusMethodNotAllowed {
-		all := d.file.Components.Responses
-		return &routers.Route{Spec: d.file, PathItem: &openapi3.PathItem{}, Operation: &openapi3.Operation{
+		all := d.spec.Components.Responses
+		return &routers.Route{Spec: d.spec, PathItem: &openapi3.PathItem{}, Operation: &openapi3.Operation{
 			Responses: openapi3.NewResponses(openapi3.WithStatus(400, all["Malformed"]), openapi3.WithStatus(404, all["NoRoute"]), openapi3.WithStatus(405, all["WrongMethod"])),
 		}}, nil
 	}

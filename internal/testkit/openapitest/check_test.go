@@ -63,5 +63,5 @@ func without(t *testing.T, file map[string]any) error {
 	}
 	req.Header.Set("X-Ack", "peer")
 	resp := &http.Response{StatusCode: 200, Header: http.Header{"Content-Type": {"application/json"}, "X-Served-By": {"us"}, "X-Version-Vector": {"us=1"}}}
-	return d.compare(req, resp, []byte(`{"key":"a/b","value":2,"version_vector":"us=1"}`))
+	return d.validateExchange(req, resp, []byte(`{"key":"a/b","value":2,"version_vector":"us=1"}`))
 }

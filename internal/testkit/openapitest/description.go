@@ -22,20 +22,20 @@ import (
 
 // Description is the parsed openapi.json.
 type Description struct {
-	file   *openapi3.T
+	spec   *openapi3.T
 	router routers.Router
 }
 
-// loadOnce parses the description once per process, because parsing takes longer than most tests.
-var loadOnce = sync.OnceValues(func() (*Description, error) {
-	openapi3filter.RegisterBodyDecoder(ndjson, decodeNDJSON)
+// loadDescriptionOnce parses the description once per process, because parsing takes longer than most tests.
+var loadDescriptionOnce = sync.OnceValues(func() (*Description, error) {
+	openapi3filter.RegisterBodyDecoder(ndjsonContentType, decodeNDJSON)
 	return parse(openapi.JSON())
 })
 
 // Read returns the parsed OpenAPI description that the servers publish.
 func Read(t testing.TB) *Description {
 	t.Helper()
-	d, err := loadOnce()
+	d, err := loadDescriptionOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func parse(text string) (*Description, error) {
 // Routes lists the operations that have one of tags, without parameter names, as in "GET /profile/{}".
 func (d *Description) Routes(tags ...string) (all []string) {
 	name := regexp.MustCompile(`{\w+}`)
-	for path, item := range d.file.Paths.Map() {
+	for path, item := range d.spec.Paths.Map() {
 		for method, operation := range item.Operations() {
 			if slices.ContainsFunc(operation.Tags, func(tag string) bool { return slices.Contains(tags, tag) }) {
 				all = append(all, method+" "+name.ReplaceAllString(path, "{}"))
@@ -71,7 +71,7 @@ func (d *Description) Routes(tags ...string) (all []string) {
 // schema returns the named schema, or fails the test.
 func (d *Description) schema(t testing.TB, name string) *openapi3.Schema {
 	t.Helper()
-	found := d.file.Components.Schemas[name]
+	found := d.spec.Components.Schemas[name]
 	if found == nil {
 		t.Fatalf("openapi.yaml has no schema %q", name)
 	}

@@ -24,9 +24,9 @@ func (d *Description) CheckType(t testing.TB, schema string, v any) {
 // These types describe the shape of a JSON value: an array, an object, or a nullable value. The name of an optional
 // member ends in "?", and "*" stands for any key of a map.
 type (
-	list    []any
-	members map[string]any
-	orNull  []any
+	arrayShape    []any
+	objectShape   map[string]any
+	nullableShape []any
 )
 
 func shapeOfSchema(s *openapi3.Schema) any {
@@ -35,25 +35,25 @@ func shapeOfSchema(s *openapi3.Schema) any {
 	case s.Type.IsEmpty():
 		return "anything"
 	case s.Type.Includes("array"):
-		is = list{shapeOfSchema(s.Items.Value)}
+		is = arrayShape{shapeOfSchema(s.Items.Value)}
 	case s.AdditionalProperties.Schema != nil:
-		is = members{"*": shapeOfSchema(s.AdditionalProperties.Schema.Value)}
+		is = objectShape{"*": shapeOfSchema(s.AdditionalProperties.Schema.Value)}
 	case s.Type.Includes("object"):
-		all := members{}
+		all := objectShape{}
 		for name, property := range s.Properties {
-			all[optional(name, !slices.Contains(s.Required, name))] = shapeOfSchema(property.Value)
+			all[markIfOptional(name, !slices.Contains(s.Required, name))] = shapeOfSchema(property.Value)
 		}
 		is = all
 	default:
 		is = s.Type.Slice()[0]
 	}
 	if s.Type.IncludesNull() {
-		return orNull{is}
+		return nullableShape{is}
 	}
 	return is
 }
 
-func optional(name string, is bool) string {
+func markIfOptional(name string, is bool) string {
 	if is {
 		return name + "?"
 	}
@@ -63,7 +63,7 @@ func optional(name string, is bool) string {
 func shapeOfType(t reflect.Type) any {
 	switch kind := t.Kind(); {
 	case kind == reflect.Pointer:
-		return orNull{shapeOfType(t.Elem())}
+		return nullableShape{shapeOfType(t.Elem())}
 	case t == reflect.TypeFor[json.RawMessage]():
 		return "anything"
 	case kind == reflect.String || t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):
@@ -73,17 +73,17 @@ func shapeOfType(t reflect.Type) any {
 	case kind == reflect.Float64:
 		return "number"
 	case kind == reflect.Slice:
-		return list{shapeOfType(t.Elem())}
+		return arrayShape{shapeOfType(t.Elem())}
 	case kind == reflect.Map:
-		return members{"*": shapeOfType(t.Elem())}
+		return objectShape{"*": shapeOfType(t.Elem())}
 	case kind == reflect.Struct:
 		return shapeOfStruct(t)
 	}
 	return "integer"
 }
 
-func shapeOfStruct(t reflect.Type) members {
-	all := members{}
+func shapeOfStruct(t reflect.Type) objectShape {
+	all := objectShape{}
 	for field := range t.Fields() {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 		omitted, is := strings.Contains(options, "omit"), field.Type
@@ -93,7 +93,7 @@ func shapeOfStruct(t reflect.Type) members {
 		if options == "string" {
 			is = reflect.TypeFor[string]()
 		}
-		all[optional(name, omitted)] = shapeOfType(is)
+		all[markIfOptional(name, omitted)] = shapeOfType(is)
 	}
 	return all
 }
