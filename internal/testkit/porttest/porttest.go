@@ -8,14 +8,14 @@ import (
 )
 
 // The port range lies below the ephemeral ports and below the range of postgres.UnusedLoopbackAddress.
-const firstPort, ports = 10_000, 6_000
+const firstPort, numPorts = 10_000, 6_000
 
 // Address returns a free TCP address that is reserved until the test ends. The reservation is a UDP socket on the same
 // port, which no other test can open and no server needs.
 func Address(t testing.TB) string {
 	t.Helper()
-	for range 10 * ports {
-		address := fmt.Sprintf("127.0.0.1:%d", firstPort+rand.IntN(ports))
+	for range 10 * numPorts {
+		address := fmt.Sprintf("127.0.0.1:%d", firstPort+rand.IntN(numPorts))
 		reserved, err := net.ListenPacket("udp", address)
 		if err != nil {
 			continue
@@ -30,6 +30,6 @@ func Address(t testing.TB) string {
 		t.Cleanup(func() { reserved.Close() })
 		return address
 	}
-	t.Fatalf("no free ports from %d to %d", firstPort, firstPort+ports)
+	t.Fatalf("no free ports from %d to %d", firstPort, firstPort+numPorts)
 	return ""
 }
