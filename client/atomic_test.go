@@ -19,7 +19,7 @@ type shop struct{ *regiontest.World }
 func TestAtomic(t *testing.T) {
 	t.Parallel()
 	w := shop{regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu", "ccpa:": "us"}})}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	t.Run("all or none", w.allOrNone)
@@ -48,7 +48,7 @@ func order(name string) *client.Batch {
 func (w shop) counted(t *testing.T, key, want string) {
 	t.Helper()
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := w.OK(t, name, "GET", "/counter/"+key, "").Field("value"); got != want {
 			t.Errorf("%s is %s in %s, want %s", key, got, name, want)
 		}

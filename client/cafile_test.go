@@ -18,7 +18,7 @@ import (
 func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 	t.Parallel()
 	var world *topology.Topology
-	regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
+	regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: func(c *node.Config) {
 		world = trusttest.Secure(t, c.Topology)
 		world.Insecure, c.Topology = true, world
 	}})

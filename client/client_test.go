@@ -203,7 +203,7 @@ func TestClient_LeavesASilentPlace(t *testing.T) {
 	t.Parallel()
 	s := session(t, serve(t, silent).URL, serve(t, ok).URL)
 	slow := 0
-	regiontest.Throughout(t, 5*time.Second, func() string {
+	regiontest.Consistently(t, 5*time.Second, func() string {
 		begun := time.Now()
 		if _, err := s.Counter(t.Context(), "a"); err != nil {
 			return err.Error()

@@ -20,7 +20,7 @@ import (
 func TestDeleteAndUntil(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "eu"}})
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	s := session(t, routerOfUS(t, w), w.URL("eu", ""))

@@ -164,7 +164,7 @@ func keepNextAtHome(t *testing.T, w *regiontest.World) {
 
 // listPastExpired lists the records around more expired ones than two pages skip. These keep their rows, as eu is stopped.
 func listPastExpired(t *testing.T, w *regiontest.World) {
-	w.Exec(t, "us", w.Database("us"), fmt.Sprintf(`
+	w.Exec(t, "us", w.DatabaseName("us"), fmt.Sprintf(`
 		insert into profile select 's:' || n, '1', 1, 'eu', 1, n from generate_series(10000, 31000) n;
 		insert into life select 'profile', 's:' || n, 'expires', '%s', 1, 'eu', 1, n from generate_series(10001, 30999) n`, region.ExpiryAt(time.Now())))
 	regiontest.Eventually(t, regiontest.Timeout, func() string {

@@ -69,7 +69,7 @@ func refuseBesideOthers(t *testing.T, w *regiontest.World) {
 	}
 	all.Wait()
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if n, text := counter(t, w, name, "beside"), w.OK(t, name, "GET", "/text/beside", "").Field("text"); n != each || len(text) != each {
 			t.Errorf("%s counts %d and has %d characters, want %d", name, n, len(text), each)
 		}
@@ -113,7 +113,7 @@ func replayBatch(t *testing.T, w *regiontest.World) {
 
 // refuseByDatabase has the writer repeat a group write by write.
 func refuseByDatabase(t *testing.T, w *regiontest.World) {
-	w.Exec(t, "us", w.Database("us"), "alter table profile add constraint picky check (key <> 'unwanted')")
+	w.Exec(t, "us", w.DatabaseName("us"), "alter table profile add constraint picky check (key <> 'unwanted')")
 	a := w.Do(t, "us", "POST", atomicBatch, `{"op":"counter.incr","key":"picky"}`+"\n"+`{"op":"profile.put","key":"unwanted","value":1}`)
 	if wantRefusal(t, a, 422, "rejected", 0); counter(t, w, "us", "picky") != 0 {
 		t.Error("the first line stands")

@@ -14,7 +14,7 @@ import (
 // disk does whose fsync hangs.
 func stall(t *testing.T, w *regiontest.World, name, log string) (release func()) {
 	t.Helper()
-	w.Exec(t, name, w.Database(name), fmt.Sprintf(`
+	w.Exec(t, name, w.DatabaseName(name), fmt.Sprintf(`
 		create table stalled as select 1 as n;
 		create function stall() returns trigger language plpgsql as $$
 		begin
@@ -24,7 +24,7 @@ func stall(t *testing.T, w *regiontest.World, name, log string) (release func())
 			return new;
 		end $$;
 		create trigger stall before insert on entry for each row when (new.origin = '%s') execute function stall()`, log))
-	return func() { w.Exec(t, name, w.Database(name), "delete from stalled") }
+	return func() { w.Exec(t, name, w.DatabaseName(name), "delete from stalled") }
 }
 
 // waitStalled waits until an entry has come to a region that cannot store it.
@@ -52,7 +52,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 		"a commit hangs": func(t *testing.T, w *regiontest.World) func() {
 			release := stall(t, w, "ap", "eu")
 			return func() {
-				regiontest.Throughout(t, 11*time.Second, func() string { // us looks for tombstones each 10 s
+				regiontest.Consistently(t, 11*time.Second, func() string { // us looks for tombstones each 10 s
 					purged := w.QueryInt(t, "us", "select count(*) from prefs where removed") == 0
 					if purged && stalled(t, w, "ap") { // a region gives a commit up after 30 s
 						return "us has garbage-collected the removal"
@@ -63,14 +63,14 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			}
 		},
 		"the database is down": func(t *testing.T, w *regiontest.World) func() {
-			if err := w.Cluster("ap").Stop(t.Context()); err != nil {
+			if err := w.PostgresCluster("ap").Stop(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 			return func() {
-				regiontest.Throughout(t, 20*time.Second, func() string { // eu returns, and us looks for tombstones each 10 s
+				regiontest.Consistently(t, 20*time.Second, func() string { // eu returns, and us looks for tombstones each 10 s
 					return shows(t, w, "us", "/prefs/p", "value", "map[g:1]")
 				})
-				if err := w.Cluster("ap").Start(t.Context()); err != nil {
+				if err := w.PostgresCluster("ap").Start(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -78,7 +78,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second, OwnPostgres: "ap"})
+			w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second, OwnPostgresRegion: "ap"})
 			w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)
 			w.OK(t, "eu", "POST", "/counter/a/incr", "")
 			w.WaitConverged(t)
@@ -98,7 +98,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			if name == "a commit hangs" {
 				waitStalled(t, w, "ap")
 			}
-			regiontest.Throughout(t, 2*time.Second, func() string { // the entry comes to ap
+			regiontest.Consistently(t, 2*time.Second, func() string { // the entry comes to ap
 				return shows(t, w, "us", "/prefs/p", "value", "map[g:1]")
 			})
 			w.Destroy(t, "eu")
@@ -116,7 +116,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 // but eu will: us must not give the name to another entry (I14), nor take what eu stores for that.
 func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us"})
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	w.Stop(t, "us")
@@ -140,7 +140,7 @@ func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	w.HealAll(t)
 	w.OK(t, "us", "POST", "/counter/new/incr", "", "X-Ack", "all", "Prefer", "wait=30")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if old, now := counter(t, w, name, "old"), counter(t, w, name, "new"); old != 7 || now != 2 {
 			t.Errorf("%s has %d of 7 written before and %d of 2 after the machine was restored", name, old, now)
 		}
@@ -172,7 +172,7 @@ func TestEpoch_ANameThatPeersKnowIsNotReused(t *testing.T) {
 	w.Destroy(t, "us")
 	w.Stop(t, "eu") // its database remembers
 	w.HealAll(t)
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "eu")
 	w.Start(t, "us")
 	w.OK(t, "us", "POST", "/counter/y/incr", "")
 	if epoch := w.Status(t, "us").Epoch; epoch <= own.Epoch {

@@ -19,7 +19,7 @@ func TestBootstrap_ALostRegionJoinsUnderLoad(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	b := newClientLedger()
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		fill(t, w, b, name)
 	}
 	handle := handleOf(w, "eu", 1)
@@ -27,7 +27,7 @@ func TestBootstrap_ALostRegionJoinsUnderLoad(t *testing.T) {
 	w.WaitConverged(t)
 	stop := background(t, incrementing(t, w, b, "us"), incrementing(t, w, b, "ap"))
 	w.Destroy(t, "eu")
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "eu")
 	servesNothingStale(t, w, "eu", "/counter/eu", "value", "20")
 	stop()
 	w.WaitConverged(t)
@@ -39,7 +39,7 @@ func TestBootstrap_ALostRegionJoinsUnderLoad(t *testing.T) {
 		t.Errorf("eu has joined %v snapshots, want 1", n)
 	}
 	for key := range b.counters {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			if got := counter(t, w, name, key); !b.counters[key].hold(got) {
 				t.Errorf("%s: counter %s is %d, want %+v", name, key, got, b.counters[key])
 			}
@@ -50,7 +50,7 @@ func TestBootstrap_ALostRegionJoinsUnderLoad(t *testing.T) {
 	}
 	w.OK(t, "eu", "POST", "/counter/eu/incr", "")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := counter(t, w, name, "eu"); got != 21 {
 			t.Errorf("%s: counter eu is %d, want 21", name, got)
 		}
@@ -120,16 +120,16 @@ func balanced(t *testing.T, w *regiontest.World, name string) {
 // other, one after the other, so that somebody serves: every write is there.
 func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: forgetful})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: forgetful})
 	b := newClientLedger()
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		fill(t, w, b, name)
 	}
 	w.WaitConverged(t)
 	estrange(t, w, b)
 	var release []func() // joins take their time
-	for _, name := range w.Names() {
-		release = append(release, w.Lock(t, name, "profile"))
+	for _, name := range w.RegionNames() {
+		release = append(release, w.LockTable(t, name, "profile"))
 	}
 	w.HealAll(t)
 	stop := background(t, servedBySomebody(t, w))
@@ -146,7 +146,7 @@ func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		joins := 0.0
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			joins += metric(t, w, name, `pangea_seed_joins_total{result="joined"}`)
 		}
 		if joins < 3 {
@@ -154,12 +154,12 @@ func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 		}
 		return ""
 	})
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.WaitReady(t, name)
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
-		for _, key := range w.Names() {
+	for _, name := range w.RegionNames() {
+		for _, key := range w.RegionNames() {
 			if got := counter(t, w, name, key); got != 60 {
 				t.Errorf("%s: counter %s is %d, want 60", name, key, got)
 			}
@@ -167,7 +167,7 @@ func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 		balanced(t, w, name)
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			for _, p := range w.Status(t, name).Peers {
 				if !p.RegisteredForRetention {
 					return name + " has not taken " + p.Region + " back"
@@ -184,20 +184,20 @@ func estrange(t *testing.T, w *regiontest.World, b *clientLedger) {
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
 	for range 2 {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			fill(t, w, b, name)
 		}
 	}
 	for _, at := range []struct{ name, peer string }{{"us", "eu"}, {"ap", "eu"}, {"eu", "us"}, {"eu", "ap"}} {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return logsPurged(t, w, at.name, at.peer) })
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		deleteStream(t, w, name) // it begins again with what the outbox still has
 	}
 }
 
 func readyRegions(t *testing.T, w *regiontest.World) (ready []string) {
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if w.Status(t, name).Ready {
 			ready = append(ready, name)
 		}
@@ -209,7 +209,7 @@ func readyRegions(t *testing.T, w *regiontest.World) (ready []string) {
 // asked, so they are asked again.
 func servedBySomebody(t *testing.T, w *regiontest.World) func(context.Context) {
 	serves := func() bool {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			if a, err := w.Try(t, name, "GET", "/counter/us", ""); err == nil && a.Status == 200 {
 				return true
 			}
@@ -304,7 +304,7 @@ func TestBootstrap_IsNeededByTheNextProcessToo(t *testing.T) {
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Stop(t, "eu")
 	release()
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "eu")
 	alone := time.Now().Add(position.ReportTimeout + 3*time.Second) // by then it waits for nobody
 	for time.Now().Before(alone) {
 		if a, err := w.Try(t, "eu", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
@@ -326,14 +326,14 @@ const joinedFirst = 5000
 // seedHalf starts a region that joins a snapshot, whose first rows are profiles, and returns
 // in the middle of that. It goes on when release is called.
 func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
-	w.Launch(t, name)
+	w.StartWithoutWaiting(t, name)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.QueryInt(t, name, "select count(*) from pg_class where relname = 'profile'") == 0 {
 			return name + " has no tables"
 		}
 		return ""
 	})
-	release = w.Lock(t, name, "profile")
+	release = w.LockTable(t, name, "profile")
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return bootstrapping(t, w, name) })
 	return release
 }

@@ -34,7 +34,7 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 	wrote := time.Since(begin)
 
 	quiet := timeWrites(t, w, "eu")
-	regiontest.Throughout(t, 2*time.Second, func() string { return w.Status(t, "eu").NotReadyReason })
+	regiontest.Consistently(t, 2*time.Second, func() string { return w.Status(t, "eu").NotReadyReason })
 	before := quiet.p99()
 
 	busy := timeWrites(t, w, "eu")

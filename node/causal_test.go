@@ -24,7 +24,7 @@ func TestCausal_PairIsNeverSeenInverted(t *testing.T) {
 // removed, though ap learns of that before it learns of the add (I7).
 func TestCausal_PairIsSeenInvertedWithoutTheWait(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		world := *c.Topology
 		world.Guards.CausalWait = new(false)
 		c.Topology = &world
@@ -35,7 +35,7 @@ func TestCausal_PairIsSeenInvertedWithoutTheWait(t *testing.T) {
 	if n := inversions(t, w, 1500*time.Millisecond, 20, 1); n == 0 {
 		t.Error("B was never seen without A: this test shows nothing")
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := w.OK(t, name, "GET", "/tags/gone", "").Field("tags"); got != "[]" {
 			t.Errorf("%s shows %s of what eu has removed", name, got)
 		}

@@ -18,7 +18,7 @@ import (
 func TestClock_ThatWasAheadHasNoLastingEffect(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "skew")
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		if c.Region == "us" {
 			c.ClockSkewFile = file
 		}

@@ -65,7 +65,7 @@ func TestCluster_ACutLinkIsNotBypassed(t *testing.T) {
 	c.w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	before := c.w.OK(t, "eu", "GET", "/counter/cut", "").Field("value")
 	c.ledger.send(t, c.w, "us", incr("cut"))
-	regiontest.Throughout(t, 3*time.Second, func() string { return shows(t, c.w, "eu", "/counter/cut", "value", before) })
+	regiontest.Consistently(t, 3*time.Second, func() string { return shows(t, c.w, "eu", "/counter/cut", "value", before) })
 	if up := c.w.Status(t, "eu").Links[0]; up.Region != "us" || up.Up {
 		t.Errorf("eu says of its link to %s that it is up: %v", up.Region, up.Up)
 	}
@@ -85,7 +85,7 @@ type clusterWorld struct {
 
 func newClusterWorld(t *testing.T) *clusterWorld {
 	c := &clusterWorld{t: t, ledger: newClientLedger(), journal: &logtest.Log{}, stop: func() {}}
-	c.w = regiontest.New(t, regiontest.Options{Clustered: "us", Change: func(cfg *node.Config) {
+	c.w = regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", AdjustConfig: func(cfg *node.Config) {
 		if cfg.Region == "us" {
 			cfg.StoreDir = "" // it keeps nothing on this machine
 			cfg.Logger = slog.New(slog.NewTextHandler(c.journal, &slog.HandlerOptions{Level: slog.LevelInfo}))
@@ -115,7 +115,7 @@ func (c *clusterWorld) rebuilds(t *testing.T) (n float64) {
 // resume has clients write again.
 func (c *clusterWorld) resume() {
 	var clients []func(context.Context)
-	for _, name := range c.w.Names() {
+	for _, name := range c.w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 20*time.Millisecond, func() { c.ledger.send(c.t, c.w, name, incr("a")) })
 		})

@@ -59,7 +59,7 @@ func TestConflicts_ArePagedAndRestored(t *testing.T) {
 		w.OK(t, "us", "POST", restore, "")
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		for n := range races {
 			wantValue(t, w, name, fmt.Sprintf("/profile/%d", n), lost)
 		}

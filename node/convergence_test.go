@@ -25,7 +25,7 @@ func TestWorld_ConvergesAfterAnyFaults(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Duration(chance.IntN(2)) * time.Second})
 	b := newClientLedger()
 	var clients []func(context.Context)
-	for i, name := range append(w.Names(), w.Names()...) {
+	for i, name := range append(w.RegionNames(), w.RegionNames()...) {
 		chance := rand.New(rand.NewPCG(seed, uint64(i)+1))
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 30*time.Millisecond, func() { b.send(t, w, name, randomWrite(chance)) })
@@ -92,7 +92,7 @@ type faults struct {
 }
 
 func (f *faults) next(t *testing.T) {
-	names := slices.Clone(f.world.Names())
+	names := slices.Clone(f.world.RegionNames())
 	f.chance.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	a, b := names[0], names[1]
 	switch f.chance.IntN(7) {
@@ -122,7 +122,7 @@ func (f *faults) mode() links.PartitionMode {
 // restart starts the region that is down, or stops one.
 func (f *faults) restart(t *testing.T, name string) {
 	if f.down != "" {
-		f.world.Launch(t, f.down)
+		f.world.StartWithoutWaiting(t, f.down)
 		f.down = ""
 		return
 	}

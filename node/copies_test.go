@@ -34,7 +34,7 @@ func restoreFiles(t testing.TB, w *regiontest.World, name string, withStream boo
 // offline runs do while the region's own Postgres is stopped.
 func offline(t testing.TB, w *regiontest.World, name string, do func(*postgres.Cluster)) {
 	t.Helper()
-	c := w.Cluster(name)
+	c := w.PostgresCluster(name)
 	if err := c.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}

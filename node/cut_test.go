@@ -22,7 +22,7 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	b := newClientLedger()
 	var clients []func(context.Context)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 50*time.Millisecond, func() {
 				if o := b.send(t, w, name, incr("a")); o != done {
@@ -54,7 +54,7 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 
 // beyond describes a region that has not applied more than n entries of each log.
 func beyond(t testing.TB, w *regiontest.World, n int64) string {
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := w.QueryInt(t, name, "select min(applied) from vector"); got <= n {
 			return name + " is behind"
 		}
@@ -66,9 +66,9 @@ func beyond(t testing.TB, w *regiontest.World, n int64) string {
 // and has applied it once (I5).
 func checkLogs(t testing.TB, w *regiontest.World) {
 	t.Helper()
-	for _, origin := range w.Names() {
+	for _, origin := range w.RegionNames() {
 		head := w.QueryInt(t, origin, "select seq from log_head")
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			if name == origin {
 				continue
 			}

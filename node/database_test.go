@@ -15,10 +15,10 @@ import (
 // acknowledged is there (I1).
 func TestDatabase_OutagesLoseNothing(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us"})
 	b := newClientLedger()
 	var clients []func(context.Context)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 30*time.Millisecond, func() {
 				if o := b.send(t, w, name, incr("a")); o != done && name != "us" {
@@ -28,7 +28,7 @@ func TestDatabase_OutagesLoseNothing(t *testing.T) {
 		})
 	}
 	stop := background(t, clients...)
-	for i, end := range []func(context.Context) error{w.Cluster("us").Stop, w.Cluster("us").Kill} {
+	for i, end := range []func(context.Context) error{w.PostgresCluster("us").Stop, w.PostgresCluster("us").Kill} {
 		head := w.Status(t, "us").Head.Seq
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if w.Status(t, "us").Head.Seq < head+50 {
@@ -39,13 +39,13 @@ func TestDatabase_OutagesLoseNothing(t *testing.T) {
 		if err := end(t.Context()); err != nil {
 			t.Fatalf("end %d of Postgres: %v", i+1, err)
 		}
-		regiontest.Throughout(t, 3*time.Second, func() string {
+		regiontest.Consistently(t, 3*time.Second, func() string {
 			return cmp.Or(
 				unavailable(t, w, "POST", "/tags/b/add", `{"tag":"t"}`),
 				unavailable(t, w, "PUT", "/profile/b", "1"),
 				unavailable(t, w, "GET", "/counter/a", ""))
 		})
-		if err := w.Cluster("us").Start(t.Context()); err != nil {
+		if err := w.PostgresCluster("us").Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
@@ -74,7 +74,7 @@ func unavailable(t *testing.T, w *regiontest.World, method, path, body string) s
 // it from then on. Neither clients nor peers learn of it before the standby has it (I1).
 func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us"})
 	b := newClientLedger()
 	stop := background(t, func(ctx context.Context) { // so the counter is the number of entries
 		every(ctx, 10*time.Millisecond, func() { b.send(t, w, "us", incr("a")) })
@@ -99,11 +99,11 @@ func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 		}
 		return ""
 	})
-	regiontest.Throughout(t, 2*time.Second, func() string {
+	regiontest.Consistently(t, 2*time.Second, func() string {
 		if log := w.Do(t, "us", "GET", fmt.Sprintf("/log/us?from=1.%d", head+1), ""); log.Body != "" {
 			return fmt.Sprintf("the log has an entry after %d: %d %q", head, log.Status, log.Body)
 		}
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			if a := w.Do(t, name, "GET", "/counter/a", ""); a.Field("value") == fmt.Sprint(head+1) {
 				return fmt.Sprintf("%s has %s, us knows of %d writes", name, a.Body, head)
 			}

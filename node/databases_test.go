@@ -14,8 +14,8 @@ import (
 // recreateDatabase replaces the database of a stopped region by an empty one with these options.
 func recreateDatabase(t *testing.T, w *regiontest.World, name, options string) {
 	t.Helper()
-	w.Exec(t, name, "postgres", "drop database "+w.Database(name)+" with (force)")
-	w.Exec(t, name, "postgres", "create database "+w.Database(name)+" template template0 "+options)
+	w.Exec(t, name, "postgres", "drop database "+w.DatabaseName(name)+" with (force)")
+	w.Exec(t, name, "postgres", "create database "+w.DatabaseName(name)+" template template0 "+options)
 }
 
 // The collation of eu ignores punctuation and sorts digits as numbers, unlike the order of bytes.
@@ -24,17 +24,17 @@ func TestDatabases_WithDifferentSettingsConverge(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true})
 	recreateDatabase(t, w, "us", "encoding SQL_ASCII")
 	recreateDatabase(t, w, "eu", "locale_provider icu icu_locale 'de-u-ka-shifted-kn'")
-	w.Exec(t, "eu", w.Database("eu"), "create publication cdc for all tables; alter database "+w.Database("eu")+" set default_transaction_isolation = serializable")
+	w.Exec(t, "eu", w.DatabaseName("eu"), "create publication cdc for all tables; alter database "+w.DatabaseName("eu")+" set default_transaction_isolation = serializable")
 	w.StartAll(t)
 	for i, key := range []string{"a10", "a9", "B", "a-z", "ä", "€"} {
-		at := w.Names()[i%2]
+		at := w.RegionNames()[i%2]
 		w.OK(t, at, "PUT", "/profile/"+key, `"Zo\u00eb"`)
 		w.OK(t, at, "PATCH", "/prefs/p", fmt.Sprintf(`{%q:"\u20ac"}`, key))
 		w.OK(t, at, "POST", "/text/"+key+"/splice", splice(key))
 	}
 	w.OK(t, "us", "DELETE", "/profile/B", "")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if w.QueryInt(t, name, "select count(*) from report.prefs where value->>'ä' = '€'") != 1 {
 			t.Errorf("report.prefs of %s lacks a field", name)
 		}
@@ -57,7 +57,7 @@ func TestDatabases_AReleaseInLatin1OpensWithAProblem(t *testing.T) {
 	}
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true})
 	recreateDatabase(t, w, "us", "encoding LATIN1")
-	w.Exec(t, "us", w.Database("us"), strings.ReplaceAll(string(release), `"Ada"`, `"Zoë"`))
+	w.Exec(t, "us", w.DatabaseName("us"), strings.ReplaceAll(string(release), `"Ada"`, `"Zoë"`))
 	w.Start(t, "us")
 	w.OK(t, "us", "PUT", "/profile/price", `"5 £"`)
 	if a := w.OK(t, "us", "GET", "/profile/kept", ""); !strings.Contains(a.Body, "Zoë") {

@@ -117,7 +117,7 @@ func deleteAndRestart(t *testing.T, w *regiontest.World) {
 	for _, r := range records {
 		r.wantEverywhere("")
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		balanced(t, w, name)
 	}
 }

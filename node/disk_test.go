@@ -22,7 +22,7 @@ const databaseDisk = 256 << 20
 func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, databaseDisk)
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us", OwnDisk: disk.Dir})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us", OwnPostgresDir: disk.Dir})
 	b := newClientLedger()
 	stop := background(t, loads(t, w, b)...)
 	large := fmt.Sprintf("%q", strings.Repeat("x", 40_000)) // a small write may yet find room in a page
@@ -32,7 +32,7 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 		wrote(t, w, "us", 50)
 		disk.fill(t)
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return unavailable(t, w, "PUT", "/profile/b", large) })
-		regiontest.Throughout(t, 6*time.Second, func() string { // longer than a writer may stand still (I13)
+		regiontest.Consistently(t, 6*time.Second, func() string { // longer than a writer may stand still (I13)
 			return cmp.Or(
 				unavailable(t, w, "PUT", "/profile/b", large),
 				unavailable(t, w, "PATCH", "/prefs/b", `{"f":`+large+`}`),
@@ -78,7 +78,7 @@ func metricIs(t *testing.T, w *regiontest.World, name, series string, want float
 func TestDisk_AFullLogOfTheDatabaseLosesNothing(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, databaseDisk)
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us", OwnDisk: disk.Dir})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us", OwnPostgresDir: disk.Dir})
 	b := newClientLedger()
 	stop := background(t, loads(t, w, b)...)
 	wrote(t, w, "us", 50)
@@ -87,13 +87,13 @@ func TestDisk_AFullLogOfTheDatabaseLosesNothing(t *testing.T) {
 		exhaust(t, w, "us")
 		return unavailable(t, w, "GET", "/counter/a", "")
 	})
-	regiontest.Throughout(t, 2*time.Second, func() string {
+	regiontest.Consistently(t, 2*time.Second, func() string {
 		return cmp.Or(unavailable(t, w, "PUT", "/profile/b", "1"), serves(t, w, "us", "/healthz"), serves(t, w, "us", "/status"))
 	})
 	disk.free(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if err := w.Cluster("us").Ready(t.Context()); err != nil {
-			_ = w.Cluster("us").Start(t.Context()) // as whatever watches over Postgres does
+		if err := w.PostgresCluster("us").Ready(t.Context()); err != nil {
+			_ = w.PostgresCluster("us").Start(t.Context()) // as whatever watches over Postgres does
 			return fmt.Sprint("Postgres is not back: ", err)
 		}
 		return cmp.Or(serves(t, w, "us", "/counter/a"), serves(t, w, "us", "/tags/a"), serves(t, w, "us", "/readyz"))
@@ -108,7 +108,7 @@ func TestDisk_AFullLogOfTheDatabaseLosesNothing(t *testing.T) {
 func TestDisk_AFullStreamHoldsNobodyUp(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, 64<<20)
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		if c.Region == "us" {
 			c.StoreDir = disk.Dir + "/us"
 		}
@@ -141,7 +141,7 @@ func TestDisk_AFullStreamHoldsNobodyUp(t *testing.T) {
 		return ""
 	})
 	rebuilds := metric(t, w, "us", `pangea_shipper_rebuilds_total{cause="stuck"}`)
-	regiontest.Throughout(t, 12*time.Second, func() string { // longer than a publish waits
+	regiontest.Consistently(t, 12*time.Second, func() string { // longer than a publish waits
 		put(2)
 		return metricIs(t, w, "us", `pangea_shipper_rebuilds_total{cause="stuck"}`, rebuilds)
 	})
@@ -160,7 +160,7 @@ func behind(t *testing.T, w *regiontest.World, name string, entries uint64) stri
 
 // loads are clients of every region.
 func loads(t *testing.T, w *regiontest.World, b *clientLedger) (clients []func(context.Context)) {
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 30*time.Millisecond, func() {
 				if o := b.send(t, w, name, incr("a")); o != done && name != "us" {

@@ -20,7 +20,7 @@ import (
 func TestDrain_AfterARegionWasRemoved(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Change: own.change})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: own.change})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	remove(t, w, own, "ap")
@@ -31,7 +31,7 @@ func TestDrain_AfterARegionWasRemoved(t *testing.T) {
 func TestDrain_WhileARegionIsAdded(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{ManualStart: true, Change: own.change})
+	w := regiontest.New(t, regiontest.Options{ManualStart: true, AdjustConfig: own.change})
 	own["eu"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
 	w.StartAll(t)
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")

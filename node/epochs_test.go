@@ -21,7 +21,7 @@ func TestEpochs_ShortVectorsNameNoVersionOfAText(t *testing.T) {
 			select 'us.' || 30000 * n, 100000, decode(repeat('ab', 16), 'hex'), 100000, 100000 from generate_series(1, 500) n`,
 		`update log_head set epoch = 30000 * 501, seq = 0, ordinal = 0, checksum = decode(repeat('00', 16), 'hex')`,
 	} {
-		w.Exec(t, "us", w.Database("us"), statement)
+		w.Exec(t, "us", w.DatabaseName("us"), statement)
 	}
 	w.Start(t, "us")
 	short := w.OK(t, "us", "POST", "/batch", `{"op":"text.splice","key":"a","insert":" world"}`).Field("version_vector")

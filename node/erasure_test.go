@@ -52,7 +52,7 @@ func waitErasure(t *testing.T, w *regiontest.World, name, path, field, want stri
 
 func wantMarks(t *testing.T, w *regiontest.World, in ...string) {
 	t.Helper()
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if n := marks(t, w, name); (n > 0) != strings.Contains(strings.Join(in, " "), name) {
 			t.Errorf("%s has the mark in %d places", name, n)
 		}
@@ -63,7 +63,7 @@ func wantMarks(t *testing.T, w *regiontest.World, in ...string) {
 // has the person (I17). A copy from before loses the person again, and its conflicts.
 func TestErasure_LeavesNothing(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: hasty})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: hasty})
 	cutOff := func(name string) {
 		for _, other := range []string{"us", "eu"} {
 			w.Cut(t, name, other, links.BothWays, links.Refuse)
@@ -93,7 +93,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 		t.Fatal("ap has no conflicts to erase")
 	}
 	w.Stop(t, "ap")
-	w.Dump(t, "ap")
+	w.DumpDatabase(t, "ap")
 	w.Start(t, "ap")
 	w.WaitReady(t, "ap")
 	wantMarks(t, w, "us", "eu", "ap")
@@ -149,7 +149,7 @@ func wantErased(t *testing.T, w *regiontest.World, name string) {
 func wantOthers(t *testing.T, w *regiontest.World) {
 	t.Helper()
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		balanced(t, w, name)
 		for _, class := range region.Classes() {
 			if a := w.OK(t, name, "GET", "/"+class.String(), ""); !strings.Contains(a.Body, "person/42") {
@@ -162,7 +162,7 @@ func wantOthers(t *testing.T, w *regiontest.World) {
 // A pinned prefix is erased at its home, and does not leave it with the order (I11). A response that is kept holds the erasure up.
 func TestErasure_OfPinnedKeys(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU(), Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU(), AdjustConfig: func(c *node.Config) {
 		hasty(c)
 		limit(c, func(r *topology.Retention) { r.IdempotencyKeyTTL = time.Hour })
 	}})
@@ -180,7 +180,7 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	if a := w.Do(t, "us", "POST", "/erasures", subject); a.Status != 421 || a.Field("home") != "eu" {
 		t.Errorf("us responds with %d %s", a.Status, a.Body)
 	}
-	w.Exec(t, "us", w.Database("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
+	w.Exec(t, "us", w.DatabaseName("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
 		select 'handle', name, 'concurrent', lost, 1, 'us', 1, 0, 2, 'eu', 1, 0 from (values ('a', 'gdpr:ada'), ('gdpr:ada/b', 'x'), ('c', 'other')) c(name, lost)`)
 	path := erase(t, w, "eu", `{"prefixes":["gdpr:ada/","gdpr:`+mark+`/"]}`)
 	w.WaitConverged(t)
@@ -190,7 +190,7 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	if a := w.OK(t, "eu", "GET", path, ""); !strings.Contains(a.Field("detail"), "retention.idempotency") {
 		t.Errorf("eu says %s", a.Body)
 	}
-	w.Exec(t, "eu", w.Database("eu"), "delete from idempotency")
+	w.Exec(t, "eu", w.DatabaseName("eu"), "delete from idempotency")
 	waitErasure(t, w, "eu", path, "status", "done")
 	wantMarks(t, w)
 	w.OK(t, "eu", "GET", "/counter/gdpr:a", "")
@@ -205,12 +205,12 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 // More records than fit a page go, and so do the samples that Postgres has taken of them, and the conflicts of releases and reservations.
 func TestErasure_OfManyRecords(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: hasty})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: hasty})
 	w.OK(t, "us", "POST", "/batch", numbered(700, `{"op":"profile.put","key":"person/4/%d","value":"`+mark+`"}`)+numbered(60, `{"op":"profile.put","key":"person/42/%d","value":1}`))
-	w.Exec(t, "us", w.Database("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
+	w.Exec(t, "us", w.DatabaseName("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
 		select 'handle', name, 'concurrent', lost, 1, 'us', 1, 0, 2, 'eu', 1, 0
 		from (values ('`+mark+`', null), ('`+mark+`', E'\t1@us'), ('`+mark+`', E'person/4\t1@us'), ('other', E'person/42\t1@us')) c(name, lost)`)
-	w.Exec(t, "us", w.Database("us"), "analyze profile")
+	w.Exec(t, "us", w.DatabaseName("us"), "analyze profile")
 	// ANALYZE keeps the samples of an empty table, which autovacuum may have analyzed while it had rows: see docs/residency.md.
 	const samples = `select count(*) from pg_stats join pg_class on relname = tablename
 		where reltuples > 0 and concat(histogram_bounds, most_common_vals) similar to '%(person/4/|` + mark + `)%'`

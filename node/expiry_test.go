@@ -41,7 +41,7 @@ func (r record) waitEnded() {
 // The clock of ap is an hour ahead throughout.
 func TestExpiry_OfEachClass(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Pins: pinnedToEU(), Change: func(c *node.Config) {
+	w := deletingWorld(t, regiontest.Options{Pins: pinnedToEU(), AdjustConfig: func(c *node.Config) {
 		if c.Region == "ap" {
 			c.ClockSkew = time.Hour
 		}
@@ -111,7 +111,7 @@ func endAndMakeAnew(t *testing.T, w *regiontest.World) {
 	}
 	w.WaitConverged(t)
 	for _, r := range records {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			r.at(name).waitEnded()
 		}
 		if early := time.Until(end); early > 100*time.Millisecond {
@@ -192,7 +192,7 @@ func TestExpiry_AnExtensionAcrossACutIsNotLost(t *testing.T) {
 	for _, r := range records {
 		r.waitEnded()
 	}
-	regiontest.Throughout(t, 2*time.Second, records[0].content) // in which us looks for records to delete
+	regiontest.Consistently(t, 2*time.Second, records[0].content) // in which us looks for records to delete
 	w.HealAll(t)
 	w.WaitConverged(t)
 	both := map[string]string{"profile": "2", "prefs": "map[1:true 2:true]", "text": "12", "counter": "3", "tags": "[1 2]"}

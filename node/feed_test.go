@@ -93,7 +93,7 @@ func (w *watcher) until(want string) {
 // A watcher is notified of every change, in whichever region it resumes (I19).
 func TestFeed_ReportsEveryChange(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
+	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), AdjustConfig: func(c *node.Config) {
 		c.FeedHeartbeatInterval = 200 * time.Millisecond
 	}})
 	router := route(t, w.Topology)
@@ -111,7 +111,7 @@ func TestFeed_ReportsEveryChange(t *testing.T) {
 func endWithNewPins(t *testing.T, w *regiontest.World) {
 	live, pinned := watch(t, w.URL("us", "/changes?prefix=cart:")).want("start"), *w.Topology
 	pinned.Pins = region.Pins{"gdpr:": "eu", "cart:de/": "eu"}
-	w.Change(t, "us", &pinned)
+	w.ReloadTopology(t, "us", &pinned)
 	live.want("end")
 }
 

@@ -17,7 +17,7 @@ import (
 func TestLogs_FollowOneWriteThroughTheWorld(t *testing.T) {
 	t.Parallel()
 	journals := map[string]*logtest.Log{"us": {}, "eu": {}, "ap": {}}
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(journals[c.Region], &slog.HandlerOptions{Level: slog.LevelDebug})).With("region", c.Region)
 	}})
 	w.OK(t, "eu", "POST", "/counter/other/incr", "")
@@ -52,11 +52,11 @@ func TestLogs_FollowOneWriteThroughTheWorld(t *testing.T) {
 func TestLogs_NeverShowThePassword(t *testing.T) {
 	t.Parallel()
 	j := &logtest.Log{}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: func(c *node.Config) {
 		c.DSN += " password=hunter2" // nobody asks for it here
 		c.Logger = slog.New(slog.NewTextHandler(j, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	}})
-	w.Exec(t, "us", w.Database("us"), `select pg_terminate_backend(pid) from pg_stat_activity
+	w.Exec(t, "us", w.DatabaseName("us"), `select pg_terminate_backend(pid) from pg_stat_activity
 		where datname = current_database() and application_name = 'region-us'`)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if len(j.LinesWith("the database is open again")) == 0 {

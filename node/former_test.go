@@ -23,11 +23,11 @@ func TestVector_IsShortAfterAThousandRestarts(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.OK(t, "us", "PUT", "/profile/a", "1")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.Stop(t, name)
-		w.Exec(t, name, w.Database(name), formerLogs)
+		w.Exec(t, name, w.DatabaseName(name), formerLogs)
 	}
-	w.Exec(t, "us", w.Database("us"), lastEpoch)
+	w.Exec(t, "us", w.DatabaseName("us"), lastEpoch)
 	w.StartAll(t)
 	for range 2 {
 		written := w.OK(t, "us", "PUT", "/profile/a", "2")
@@ -42,7 +42,7 @@ func TestVector_IsShortAfterAThousandRestarts(t *testing.T) {
 		if us, eu := w.Digest(t, "us"), w.Digest(t, "eu"); len(us.Vector) < 8000 || us.Vector != strings.TrimPrefix(eu.Vector, "eu=0,") {
 			t.Errorf("the digests are of %.200s and %.200s", us.Vector, eu.Vector)
 		}
-		for _, name := range w.Names() { // what was learned from entries is learned again
+		for _, name := range w.RegionNames() { // what was learned from entries is learned again
 			w.Stop(t, name)
 			w.Start(t, name)
 		}

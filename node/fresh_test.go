@@ -25,7 +25,7 @@ func TestFresh_RestartedRegionServesNothingStale(t *testing.T) {
 			w.OK(t, "ap", "POST", "/counter/a/incr", "")
 		}
 		want := w.OK(t, "ap", "POST", "/counter/a/incr", "", "X-Min-Version-Vector", w.Status(t, "us").Vector, "Prefer", "wait=10").Field("value")
-		w.Launch(t, "eu")
+		w.StartWithoutWaiting(t, "eu")
 		var first regiontest.Response
 		regiontest.Eventually(t, regiontest.Timeout, func() (problem string) {
 			if first = w.Do(t, "eu", "GET", "/counter/a", ""); first.Status != 200 {
@@ -71,11 +71,11 @@ func TestFresh_WorldStartsTogether(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{ManualStart: true})
 	var begin time.Time
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		begin = time.Now()
-		w.Launch(t, name)
+		w.StartWithoutWaiting(t, name)
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.WaitReady(t, name)
 	}
 	if took := time.Since(begin); took >= position.ReportTimeout {
@@ -92,7 +92,7 @@ func TestFresh_RestartedRegionServesStaleWithoutTheGuard(t *testing.T) {
 		world.Guards.Readiness = new(false)
 		c.Topology = &world
 	}
-	w := regiontest.New(t, regiontest.Options{RTT: 600 * time.Millisecond, Change: unready})
+	w := regiontest.New(t, regiontest.Options{RTT: 600 * time.Millisecond, AdjustConfig: unready})
 	regiontest.Eventually(t, regiontest.Timeout, func() string { // it serves before it may write (I14)
 		if a := w.Do(t, "us", "POST", "/counter/a/incr", ""); a.Status != 200 {
 			return a.Body
@@ -102,7 +102,7 @@ func TestFresh_RestartedRegionServesStaleWithoutTheGuard(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "eu")
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "eu")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "GET", "/counter/a", ""); a.Status != 200 {
 			return a.Body

@@ -99,7 +99,7 @@ func TestExpiry_AnAbsentRecordHasNone(t *testing.T) {
 	if got := counter.write(1, once...).Header.Get("X-Expires"); got != "" {
 		t.Errorf("the replay of a write to a deleted counter shows the expiry %s", got)
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		waitForRows(t, w, name, "life where part in ('expires', 'emptied') and value is not null")
 	}
 }
@@ -118,15 +118,15 @@ func waitForRows(t *testing.T, w *regiontest.World, name, from string) {
 // drops rows of the old records, until the test has read all that could show them.
 func TestDeletion_HidesWideRecords(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
+	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
 	records := recordsOf(t, w, "us", "wide")[1:3]
 	prefs := records[0]
 	for n := range 30 {
 		w.OK(t, "us", "POST", "/batch", prefs.lineOf(100+n, "")+`{"op":"text.splice","key":"wide","at":0,"insert":"x"}`)
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
-		w.Exec(t, name, w.Database(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
+	for _, name := range w.RegionNames() {
+		w.Exec(t, name, w.DatabaseName(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
 			create trigger keep before delete on prefs for each row execute function keep();
 			create trigger keep before delete on text_run for each row when (old.value = 'x') execute function keep()`)
 	}
@@ -152,7 +152,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 	for _, r := range records {
 		r.wantEverywhere(r.only(2))
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		shown := w.QueryInt(t, name, `select (select count(*) from report.prefs where value = '{"2":true}') + (select count(*) from report.text where value = '2') +
 			(select count(*) from text_value where value = '2')`)
 		if hidden := w.QueryInt(t, name, "select least((select count(*) from prefs), (select count(*) from text_run))"); shown != 3 || hidden < 30 {
@@ -162,8 +162,8 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 			t.Errorf("the digest of %s has %d rows of prefs", name, d.Rows)
 		}
 	}
-	for _, name := range w.Names() {
-		w.Exec(t, name, w.Database(name), "drop function keep cascade")
+	for _, name := range w.RegionNames() {
+		w.Exec(t, name, w.DatabaseName(name), "drop function keep cascade")
 		waitForRows(t, w, name, "(select from prefs where field <> '2' union all select from text_run where value = 'x' union all select from life where part like 'cleared:%') hidden")
 		balanced(t, w, name)
 	}
@@ -179,7 +179,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 // refuses each transaction that would drop them.
 func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
+	w := deletingWorld(t, regiontest.Options{AdjustConfig: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
 	for _, key := range []string{"wide", "own"} {
 		w.OK(t, "us", "PATCH", "/prefs/"+key, `{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0}`, "X-Ack", "all")
 	}
@@ -189,8 +189,8 @@ func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	}
 	w.Stop(t, "eu")
 	w.RemoveStream(t, "eu")
-	for _, name := range w.Names() {
-		w.Exec(t, name, w.Database(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
+	for _, name := range w.RegionNames() {
+		w.Exec(t, name, w.DatabaseName(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
 			create trigger keep before delete on prefs for each row when (old.field = 'h') execute function keep()`)
 	}
 	w.Start(t, "eu")
@@ -209,11 +209,11 @@ func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	w.WaitConverged(t)
 	w.OK(t, "eu", "DELETE", "/prefs/own", "")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if body := w.OK(t, name, "GET", "/prefs/wide", "").Body; !strings.Contains(body, `"value":{"shadow":true,"spared":true}`) {
 			t.Errorf("%s shows %s, want only the later fields of eu", name, body)
 		}
-		w.Exec(t, name, w.Database(name), "drop function keep cascade")
+		w.Exec(t, name, w.DatabaseName(name), "drop function keep cascade")
 		waitForRows(t, w, name, "prefs where field not in ('shadow', 'spared') and value is not null")
 		balanced(t, w, name)
 	}

@@ -25,7 +25,7 @@ func TestHandles_HistoriesAreLinearizable(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	h := &history{world: w, begin: time.Now(), ops: map[string][]porcupine.Operation{}}
 	var clients []func(context.Context)
-	for i, name := range append(w.Names(), w.Names()...) {
+	for i, name := range append(w.RegionNames(), w.RegionNames()...) {
 		chance := rand.New(rand.NewPCG(seed, uint64(i)+1))
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 30*time.Millisecond, func() { h.ask(t, name, i, randomQuestion(chance, i, time.Since(h.begin))) })
@@ -39,7 +39,7 @@ func TestHandles_HistoriesAreLinearizable(t *testing.T) {
 	every(ctx, 250*time.Millisecond, func() {
 		w.HealAll(t)
 		if i := f.chance.IntN(6); i < 3 {
-			w.Cut(t, w.Names()[i], w.Names()[(i+1)%3], f.direction(), links.Refuse)
+			w.Cut(t, w.RegionNames()[i], w.RegionNames()[(i+1)%3], f.direction(), links.Refuse)
 		}
 	})
 	w.HealAll(t)
@@ -152,7 +152,7 @@ func TestHandles_AreDecidedByAMajority(t *testing.T) {
 // informed that a handle is free which has been given away (I10).
 func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us"})
 	w.Stop(t, "us")
 	copyFiles(t, w, "us")
 	w.Start(t, "us")

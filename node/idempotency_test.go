@@ -47,7 +47,7 @@ func TestIdempotency_CoversTheHeadersOfARecord(t *testing.T) {
 				t.Errorf("%s with %q: the repeats changed %s to %s, or its expiry", path, first.header, before.Body, after.Body)
 			}
 			// An older build stores the hash alone.
-			w.Exec(t, "us", w.Database("us"), "update idempotency set hash = substring(hash for 16)")
+			w.Exec(t, "us", w.DatabaseName("us"), "update idempotency set hash = substring(hash for 16)")
 			wantRepeat(first.header, true)
 		}
 	}

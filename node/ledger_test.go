@@ -114,7 +114,7 @@ func incr(key string) write {
 func (b *clientLedger) check(t testing.TB, w *regiontest.World) {
 	t.Helper()
 	t.Logf("writes acknowledged %d, refused %d, without a response %d", b.outcomes[done], b.outcomes[refused], b.outcomes[unknown])
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.WaitReady(t, name) // one whose writer stood still asks its peers again
 		for key, want := range b.counters {
 			if got := counter(t, w, name, key); !want.hold(got) {

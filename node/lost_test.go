@@ -32,7 +32,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	}
 	w.Start(t, "eu")
 	w.Start(t, "ap")
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
 	}
 	w.WaitConverged(t)
@@ -60,7 +60,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	w.Start(t, "us")
 	w.Start(t, "eu")
 	w.OK(t, "us", "POST", "/counter/c/incr", "")
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/counter/b", "value", "1") })
 	}
 	w.WaitConverged(t)
@@ -85,7 +85,7 @@ func TestLost_TextsGoOnWithoutWhatIsLost(t *testing.T) {
 	w.HealAll(t)
 	w.Start(t, "us")
 	w.Start(t, "eu")
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, "/text/b", "text", "kept") })
 	}
 	w.WaitConverged(t)

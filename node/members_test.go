@@ -19,11 +19,11 @@ import (
 func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu", "ap", "sa"}, ManualStart: true, RelayAfter: time.Second, Change: own.change})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu", "ap", "sa"}, ManualStart: true, RelayAfter: time.Second, AdjustConfig: own.change})
 	small := regiontest.WithoutRegion(t, w.Topology, "sa", "us")
 	for _, name := range []string{"us", "eu", "ap"} {
 		own[name] = small
-		w.Launch(t, name)
+		w.StartWithoutWaiting(t, name)
 	}
 	for _, name := range []string{"us", "eu", "ap"} {
 		w.WaitReady(t, name)
@@ -35,20 +35,20 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 		every(ctx, 5*time.Millisecond, func() { b.send(t, w, "ap", incr("ap")) })
 	})
 
-	w.Launch(t, "sa")
+	w.StartWithoutWaiting(t, "sa")
 	for _, name := range []string{"us", "eu", "ap"} {
-		w.Change(t, name, w.Topology)
+		w.ReloadTopology(t, name, w.Topology)
 	}
 	w.WaitReady(t, "sa")
 	waitMembers(t, w, "ap", "eu", "sa", "us")
 	b.send(t, w, "sa", incr("sa"))
 
 	without := regiontest.WithoutRegion(t, w.Topology, "ap", "sa")
-	w.Change(t, "ap", without)
-	w.WaitEnded(t, "ap")
+	w.ReloadTopology(t, "ap", without)
+	w.WaitExited(t, "ap")
 	leaves()
 	for _, name := range []string{"eu", "sa", "us"} {
-		w.Change(t, name, without)
+		w.ReloadTopology(t, name, without)
 	}
 	waitMembers(t, w, "eu", "sa", "us")
 	stay()
@@ -83,7 +83,7 @@ func waitMembers(t *testing.T, w *regiontest.World, members ...string) {
 			if name == region.Witness {
 				continue
 			}
-			if s := w.World(t, name); !s.OwnersElected || !s.AcceptsClaims || !slices.Equal(s.Members, members) {
+			if s := w.WorldStatus(t, name); !s.OwnersElected || !s.AcceptsClaims || !slices.Equal(s.Members, members) {
 				return fmt.Sprintf("%s says %+v", name, s)
 			}
 		}
@@ -104,17 +104,17 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 
 	alone := *regiontest.WithoutRegion(t, regiontest.WithoutRegion(t, w.Topology, "eu", "us"), "ap", "us")
 	alone.Generation = 1
-	w.Change(t, "us", &alone)
+	w.ReloadTopology(t, "us", &alone)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", handle, "user:1") })
 
 	all := *w.Topology
 	all.Generation = 1
 	w.HealAll(t)
-	for _, name := range w.Names() {
-		w.Change(t, name, &all)
+	for _, name := range w.RegionNames() {
+		w.ReloadTopology(t, name, &all)
 	}
 	waitMembers(t, w, "ap", "eu", "us")
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, handle, "claimant", "user:1") })
 	}
 	if a := w.OK(t, "eu", "GET", "/conflicts?limit=10", ""); !strings.Contains(a.Body, "user:2") {
@@ -137,7 +137,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	handle := "/handle/" + handleOf(w, "us", 1)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return w.Status(t, "us").Handles.RejectionReason })
-	release := w.Lock(t, "us", "outbox")
+	release := w.LockTable(t, "us", "outbox")
 	first := make(chan regiontest.Response)
 	go func() {
 		a, _ := w.Try(t, "us", "PUT", handle, `{"claimant":"user:1"}`)
@@ -147,8 +147,8 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	swapped := withHandles(t, w.Topology, func(h *topology.HandleSharding) {
 		h.ShardsByHome["us"], h.ShardsByHome["eu"] = h.ShardsByHome["eu"], h.ShardsByHome["us"]
 	})
-	for _, name := range w.Names() {
-		w.Change(t, name, swapped)
+	for _, name := range w.RegionNames() {
+		w.ReloadTopology(t, name, swapped)
 	}
 	time.AfterFunc(3*time.Second, release)
 	second := 0

@@ -72,10 +72,10 @@ func signUp(t *testing.T, w *regiontest.World) {
 func crossBatches(t *testing.T, w *regiontest.World) {
 	for round := 10; round < 15; round++ {
 		var all sync.WaitGroup
-		statuses := make([]int, len(w.Names()))
-		for i, at := range w.Names() {
+		statuses := make([]int, len(w.RegionNames()))
+		for i, at := range w.RegionNames() {
 			lines := accountLine(fmt.Sprint("cross", round, at))
-			for _, owner := range w.Names() {
+			for _, owner := range w.RegionNames() {
 				lines += claimLine(handleOf(w, owner, round), at)
 			}
 			all.Go(func() { statuses[i] = w.Do(t, at, "POST", atomicBatch, lines, "Prefer", "wait=30").Status })
@@ -144,7 +144,7 @@ func TestReserved_UntilTheBatchsRegionIsBack(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	waitAgreed(t, w, w.Topology.Handles)
-	name, release := handleOf(w, "eu", 1), w.BlockRows(t, "ap", "profile", "new.key = 'ada'")
+	name, release := handleOf(w, "eu", 1), w.BlockRowWrites(t, "ap", "profile", "new.key = 'ada'")
 	var batch sync.WaitGroup
 	batch.Go(func() {
 		wantRefusal(t, w.Do(t, "ap", "POST", atomicBatch, claimLine(name, "ada")+accountLine("ada")), 504, "not-acknowledged", 0)
@@ -184,7 +184,7 @@ func TestReserved_IsGivenUpByTheBatchsRegion(t *testing.T) {
 	leaveReserved(t, w, 4) // for which nobody asks
 	waitReserved(t, w, name)
 	for _, at := range []string{"us", "eu"} {
-		w.Change(t, at, regiontest.WithoutRegion(t, w.Topology, "ap", "eu"))
+		w.ReloadTopology(t, at, regiontest.WithoutRegion(t, w.Topology, "ap", "eu"))
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", "/handle/"+name, "bob") })
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })

@@ -18,7 +18,7 @@ func TestMain(m *testing.M) {
 // Every class written in every region reads the same everywhere.
 func TestWorld_EveryClassConverges(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.OK(t, name, "POST", "/counter/a/incr", "")
 		w.OK(t, name, "POST", "/tags/a/add", fmt.Sprintf(`{"tag":%q}`, name))
 		w.OK(t, name, "PATCH", "/prefs/a", fmt.Sprintf(`{%q:1}`, name))
@@ -29,7 +29,7 @@ func TestWorld_EveryClassConverges(t *testing.T) {
 		t.Errorf("second claim: %d %s", a.Status, a.Body)
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := w.OK(t, name, "GET", "/counter/a", "").Field("value"); got != "3" {
 			t.Errorf("%s: counter %s", name, got)
 		}

@@ -28,7 +28,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			changed := map[string]*topology.Topology{}
-			w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+			w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 				if next := changed[c.Region]; next != nil {
 					c.Topology = next
 				}
@@ -47,7 +47,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 				w.Stop(t, name)
 				changed[name] = next
 				w.Start(t, name)
-				for _, at := range w.Names() {
+				for _, at := range w.RegionNames() {
 					knowsWhose(t, w, at, moved[0])
 				}
 				if a := w.Do(t, "us", "PUT", moved[i+1], `{"claimant":"user:1"}`); a.Status != 201 {
@@ -69,8 +69,8 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 func waitAgreed(t *testing.T, w *regiontest.World, h topology.HandleSharding) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		for _, name := range w.Names() {
-			world := w.World(t, name)
+		for _, name := range w.RegionNames() {
+			world := w.WorldStatus(t, name)
 			if !world.OwnersElected || !world.AcceptsClaims || len(world.Homes) != len(h.ShardsByHome) {
 				return fmt.Sprintf("%s says %+v", name, world)
 			}
@@ -125,13 +125,13 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	t.Parallel()
 	var before *topology.Topology
 	full := map[string]bool{}
-	w := regiontest.New(t, regiontest.Options{ManualStart: true, RelayAfter: time.Second, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{ManualStart: true, RelayAfter: time.Second, AdjustConfig: func(c *node.Config) {
 		if !full[c.Region] {
 			c.Topology = before
 		}
 	}})
 	before = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
-	w.Launch(t, "us")
+	w.StartWithoutWaiting(t, "us")
 	w.Start(t, "eu")
 	w.WaitReady(t, "us")
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)
@@ -147,7 +147,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	w.OK(t, "ap", "PATCH", "/prefs/p", `{"f":2}`)
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })
-	regiontest.Throughout(t, 12*time.Second, func() string { // eu looks for tombstones each 10 s
+	regiontest.Consistently(t, 12*time.Second, func() string { // eu looks for tombstones each 10 s
 		if w.QueryInt(t, "eu", "select count(*) from prefs where removed") == 0 {
 			return "eu has garbage-collected the removal"
 		}
@@ -155,7 +155,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	})
 	w.HealAll(t)
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if problem := shows(t, w, name, "/prefs/p", "value", "map[g:1]"); problem != "" {
 			t.Error(problem)
 		}

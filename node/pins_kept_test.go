@@ -12,7 +12,7 @@ import (
 // from: they are not removed, and remain in the ledger.
 func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Pins: pinnedToEU(), Change: forgetful})
+	w := regiontest.New(t, regiontest.Options{Pins: pinnedToEU(), AdjustConfig: forgetful})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 {
 			return a.Body
@@ -53,8 +53,8 @@ func TestPins_NoPeerAcknowledgesThemLater(t *testing.T) {
 	})
 	without := *w.Topology
 	without.Pins = nil
-	for _, name := range w.Names() {
-		w.Change(t, name, &without)
+	for _, name := range w.RegionNames() {
+		w.ReloadTopology(t, name, &without)
 	}
 	w.WaitReady(t, "eu")
 	if a := w.Do(t, "eu", "PUT", "/profile/gdpr:a", "1", "X-Ack", "peer"); a.Status != 422 {

@@ -41,7 +41,7 @@ func TestPins_AStaleFileCausesNoLeak(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU()})
 	waitPut(t, w, "eu", "gdpr:a", 200)
 	w.Topology = withPins(w, nil, nil)
-	w.Change(t, "us", w.Topology)
+	w.ReloadTopology(t, "us", w.Topology)
 	waitResponse(t, w, "us", "/metrics", 200, "\npangea_pins_unlisted 1")
 	waitResponse(t, w, "eu", "/metrics", 200, "\npangea_topology_differs 1")
 	waitResponse(t, w, "eu", "/status", 200, `"kind":"topology"`)
@@ -80,23 +80,23 @@ func TestPins_EndOnlyByUnpinAndWithoutRecords(t *testing.T) {
 	waitPut(t, w, "eu", "gdpr:a", 200)
 	w.Stop(t, "ap")
 	next := withPins(w, region.Pins{"moved:": "us"}, pins)
-	w.Change(t, "us", next)
-	w.Change(t, "eu", next)
+	w.ReloadTopology(t, "us", next)
+	w.ReloadTopology(t, "eu", next)
 	waitPut(t, w, "us", "empty:a", 200)
 	waitResponse(t, w, "eu", "/profile/empty:a", 200, "")
 	wantPinned(t, w, "us", "while eu has a record")
 
 	w.Start(t, "ap") // with the former file
-	regiontest.Throughout(t, 500*time.Millisecond, func() string {
+	regiontest.Consistently(t, 500*time.Millisecond, func() string {
 		w.OK(t, "us", "PUT", "/profile/empty:a", "2")
 		return ""
 	})
-	w.Change(t, "ap", next)
+	w.ReloadTopology(t, "ap", next)
 	w.OK(t, "eu", "DELETE", "/profile/gdpr:a", "")
 	waitPut(t, w, "us", "moved:a", 200)
 	waitPut(t, w, "ap", "gdpr:a", 200)
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		waitResponse(t, w, name, "/profile/gdpr:a", 200, "")
 		balanced(t, w, name)
 	}
@@ -108,8 +108,8 @@ func TestPins_AnOverlappingPrefixMovesNoKey(t *testing.T) {
 	waitPut(t, w, "eu", "gdpr:a", 200)
 	for prefix, other := range map[string]string{"gd": "gdx", "gdpr:a": "x"} {
 		next := withPins(w, region.Pins{prefix: "us", "x": "us"}, nil)
-		w.Change(t, "us", next)
-		w.Change(t, "eu", next)
+		w.ReloadTopology(t, "us", next)
+		w.ReloadTopology(t, "eu", next)
 		waitResponse(t, w, "us", "/world", 200, next.World().Digest)
 		waitPut(t, w, "us", other, 200)
 		waitPut(t, w, "eu", other, 421)

@@ -55,10 +55,10 @@ func TestPins_NothingLeavesTheHome(t *testing.T) {
 	w.OK(t, "eu", "PUT", "/profile/shared", "1", "X-Ack", "all")
 	w.WaitConverged(t)
 	w.Destroy(t, "ap")
-	w.Launch(t, "ap")
+	w.StartWithoutWaiting(t, "ap")
 	w.WaitReady(t, "ap")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		balanced(t, w, name)
 		if n := marks(t, w, name); (n > 0) != (name == "eu") {
 			t.Errorf("%s has the mark in %d places", name, n)
@@ -104,7 +104,7 @@ func TestPins_ARestoredHomeRecordsWhatIsLost(t *testing.T) {
 	edit := func(body string) regiontest.Response { return w.Do(t, "eu", "POST", "/text/gdpr:a/splice", body) }
 	edit(splice("keep this. not that."))
 	w.Stop(t, "eu")
-	w.Dump(t, "eu")
+	w.DumpDatabase(t, "eu")
 	w.Start(t, "eu")
 	screen := edit(`{"at":0,"delete":11}`)
 	for _, want := range []string{"2", "3"} {
@@ -147,8 +147,8 @@ func TestPins_WhatIsNotPinnedMovesNobody(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/used:a/incr", "")
 	pinned := *w.Topology
 	pinned.Pins = region.Pins{"used:": "us"}
-	for _, name := range w.Names() {
-		w.Change(t, name, &pinned)
+	for _, name := range w.RegionNames() {
+		w.ReloadTopology(t, name, &pinned)
 	}
 	base := route(t, &pinned)
 	for range 3 {

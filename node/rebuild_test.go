@@ -18,8 +18,8 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 	for name, regions := range map[string][]string{"alone": {"us"}, "its peer is away": {"us", "eu"}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := regiontest.New(t, regiontest.Options{Regions: regions, Change: hasty})
-			exec := func(query string) { w.Exec(t, "us", w.Database("us"), query) }
+			w := regiontest.New(t, regiontest.Options{Regions: regions, AdjustConfig: hasty})
+			exec := func(query string) { w.Exec(t, "us", w.DatabaseName("us"), query) }
 			w.OK(t, "us", "PUT", "/profile/person%2F4%2Fname", `"`+mark+`"`)
 			// The erasure waits for this idempotency key, and the trigger keeps the later entries as if they were young.
 			exec(`create function keep() returns trigger language plpgsql as $$ begin return null; end $$`)
@@ -35,7 +35,7 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 			})
 			exec("create trigger keep before delete on entry for each row execute function keep()")
 			w.Stop(t, "us")
-			w.Dump(t, "us")
+			w.DumpDatabase(t, "us")
 			w.Start(t, "us")
 			writeEntries(t, w, 20)
 			w.WaitConverged(t)

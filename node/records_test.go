@@ -122,7 +122,7 @@ func (r record) want(content string) {
 
 func (r record) wantEverywhere(content string) {
 	r.t.Helper()
-	for _, name := range r.w.Names() {
+	for _, name := range r.w.RegionNames() {
 		r.at(name).want(content)
 	}
 }
@@ -152,7 +152,7 @@ func (r record) wantProblem(a regiontest.Response, status int, name string) {
 func deletingWorld(t *testing.T, opts regiontest.Options) *regiontest.World {
 	t.Helper()
 	w := regiontest.New(t, opts)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	return w

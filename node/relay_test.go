@@ -37,7 +37,7 @@ func TestCut_WithoutRelay(t *testing.T) {
 		}
 		return ""
 	})
-	regiontest.Throughout(t, 3*time.Second, func() string {
+	regiontest.Consistently(t, 3*time.Second, func() string {
 		if a := w.Do(t, "eu", "GET", "/profile/us", ""); a.Status != 404 {
 			return "eu shows what us wrote: " + a.Body
 		}
@@ -63,7 +63,7 @@ func TestCut_RelayCarriesLogsAroundIt(t *testing.T) {
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 	seenByAp(t, w, "us", "eu")
 	for _, path := range []string{"/profile/us", "/profile/eu"} {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, name, path, "value", "1") })
 		}
 	}
@@ -84,7 +84,7 @@ func TestCut_RelayKeepsEveryoneFresh(t *testing.T) {
 	beat(t, w)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return staler(t, w, after) })
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
-	regiontest.Throughout(t, 12*time.Second, func() string { return staler(t, w, 2*after) })
+	regiontest.Consistently(t, 12*time.Second, func() string { return staler(t, w, 2*after) })
 	for _, name := range []string{"us", "eu"} {
 		if n := metric(t, w, name, `pangea_relay_entries_total{holder="ap"}`); n == 0 {
 			t.Errorf("%s has read nothing of the other from ap: the link was not cut", name)
@@ -95,7 +95,7 @@ func TestCut_RelayKeepsEveryoneFresh(t *testing.T) {
 // beat has each region write the time to a profile of its own, all the while.
 func beat(t *testing.T, w *regiontest.World) {
 	var clients []func(context.Context)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 50*time.Millisecond, func() {
 				w.OK(t, name, "PUT", "/profile/"+name, strconv.FormatInt(time.Now().UnixMilli(), 10))
@@ -107,8 +107,8 @@ func beat(t *testing.T, w *regiontest.World) {
 
 // staler describes a region that shows a beat that is older than limit.
 func staler(t *testing.T, w *regiontest.World, limit time.Duration) string {
-	for _, name := range w.Names() {
-		for _, origin := range w.Names() {
+	for _, name := range w.RegionNames() {
+		for _, origin := range w.RegionNames() {
 			a := w.Do(t, name, "GET", "/profile/"+origin, "")
 			at, err := strconv.ParseInt(a.Field("value"), 10, 64)
 			if age := time.Since(time.UnixMilli(at)); err != nil || age > limit {
@@ -174,7 +174,7 @@ func (c *claims) count(t *testing.T) int64 {
 func (c *claims) check(t *testing.T) {
 	t.Helper()
 	want := c.count(t)
-	for _, name := range c.world.Names() {
+	for _, name := range c.world.RegionNames() {
 		if got := c.world.QueryInt(t, name, "select count(*) from handle where claimant = 'user'"); got != want || got == 0 {
 			t.Errorf("%s has %d claims, want %d", name, got, want)
 		}

@@ -25,7 +25,7 @@ func (f files) change(c *node.Config) {
 func TestRemoved_AVectorMayStillNameTheRegion(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Change: own.change})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: own.change})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	remove(t, w, own, "ap")
@@ -38,13 +38,13 @@ func TestRemoved_AVectorMayStillNameTheRegion(t *testing.T) {
 // remove takes a region out of topology.yaml, and restarts the others with that.
 func remove(t *testing.T, w *regiontest.World, own files, gone string) {
 	t.Helper()
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.Stop(t, name)
 	}
 	own["us"] = regiontest.WithoutRegion(t, w.Topology, gone, "eu")
 	own["eu"] = own["us"]
-	w.Launch(t, "us")
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "us")
+	w.StartWithoutWaiting(t, "eu")
 	w.WaitReady(t, "us")
 	w.WaitReady(t, "eu")
 }
@@ -54,7 +54,7 @@ func remove(t *testing.T, w *regiontest.World, own files, gone string) {
 func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { own.change(c); smallPartitions(c) }})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) { own.change(c); smallPartitions(c) }})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	w.Stop(t, "us")
@@ -64,7 +64,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	w.Stop(t, "eu")
 	own["us"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
 	own["eu"] = own["us"]
-	w.Launch(t, "eu")
+	w.StartWithoutWaiting(t, "eu")
 	w.Start(t, "us")
 	if got := counter(t, w, "us", "a"); got != 2 {
 		t.Errorf("us shows %d of 2 writes of ap", got)
@@ -84,7 +84,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 // wait for it any more.
 func TestLost_AClientThatHasSeenTheLastWriteIsServed(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: forgetful})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: forgetful})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)

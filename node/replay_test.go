@@ -24,27 +24,27 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
 	w.Stop(t, "us")
-	w.Dump(t, "us")
+	w.DumpDatabase(t, "us")
 	w.Start(t, "us")
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 300) // more than is delivered at once
 	inStream(t, w, 310)
 	w.Stop(t, "us")
 	w.Restore(t, "us")
-	database := w.Database("us")
+	database := w.DatabaseName("us")
 	w.Exec(t, "us", database, "create sequence tries")
 	w.Exec(t, "us", database, `create function refuse() returns trigger language plpgsql as $$ begin
 		perform nextval('tries'); raise exception 'not now'; end $$`)
 	w.Exec(t, "us", database, `create trigger refuse before insert or update on positions for each row
 		when (new.origin = 'us' and new.stored > 280) execute function refuse()`)
-	w.Launch(t, "us")
+	w.StartWithoutWaiting(t, "us")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if tries := w.QueryInt(t, "us", "select last_value from tries"); tries < 3 {
 			return fmt.Sprintf("it was tried %d times", tries)
 		}
 		return ""
 	})
-	regiontest.Throughout(t, position.ReportTimeout+2*time.Second, func() string { // it waits for no peer then
+	regiontest.Consistently(t, position.ReportTimeout+2*time.Second, func() string { // it waits for no peer then
 		if a, err := w.Try(t, "us", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
 			return fmt.Sprintf("it serves %d %s", a.Status, a.Body)
 		}
@@ -63,7 +63,7 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 // no peer: when us learns of eu it joins a snapshot, and goes on from there with the stream.
 func TestReplay_FollowsTheSnapshot(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	large := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
@@ -77,7 +77,7 @@ func TestReplay_FollowsTheSnapshot(t *testing.T) {
 	inStream(t, w, head)
 	w.Stop(t, "us")
 	w.LoseDatabase(t, "us")
-	w.Launch(t, "us")
+	w.StartWithoutWaiting(t, "us")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if s := w.Status(t, "us"); !strings.Contains(s.NotReadyReason, "its own stream") {
 			return "us says: " + s.NotReadyReason
@@ -104,7 +104,7 @@ func TestReplay_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
 	w.Stop(t, "us")
-	w.Dump(t, "us")
+	w.DumpDatabase(t, "us")
 	w.Start(t, "us")
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 20)
@@ -125,13 +125,13 @@ func TestReplay_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 // that the stream had is there.
 func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
 	w.Stop(t, "us")
-	w.Dump(t, "us")
+	w.DumpDatabase(t, "us")
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.Start(t, "us")
@@ -172,11 +172,11 @@ func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 // serves without that, and owns no handle; then all is there.
 func TestReplay_AStreamThatCannotBeReadYet(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Clustered: "us"})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, NATSClusterRegion: "us"})
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
 	w.Stop(t, "us")
-	w.Dump(t, "us")
+	w.DumpDatabase(t, "us")
 	for range 2 { // the second time, the stream may hold a later epoch than us takes
 		w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 		w.Start(t, "us")
@@ -191,7 +191,7 @@ func TestReplay_AStreamThatCannotBeReadYet(t *testing.T) {
 			t.Errorf("us: the counter is %d, want 10", got)
 		}
 		w.NATS.Start(t, w.NATS.Names()...)
-		regiontest.Throughout(t, time.Second, func() string {
+		regiontest.Consistently(t, time.Second, func() string {
 			if w.Status(t, "us").Handles.AcceptsClaims {
 				return "us says that it owns handles"
 			}
@@ -214,7 +214,7 @@ func TestReplay_TheSameDumpTwice(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
 	writeEntries(t, w, 5)
 	w.Stop(t, "us")
-	w.Dump(t, "us")
+	w.DumpDatabase(t, "us")
 	for restored := range 2 {
 		w.Restore(t, "us")
 		w.Start(t, "us")

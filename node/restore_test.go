@@ -27,7 +27,7 @@ func restores() []restore {
 	return []restore{
 		{
 			name:    "an older dump",
-			save:    func(t *testing.T, w *regiontest.World) { w.Dump(t, "us") },
+			save:    func(t *testing.T, w *regiontest.World) { w.DumpDatabase(t, "us") },
 			restore: func(t *testing.T, w *regiontest.World) { w.Restore(t, "us") },
 		},
 		{name: "older files of the database", own: "us", save: copyFiles, restore: files(false)},
@@ -51,7 +51,7 @@ func TestRestore_NothingThatAPeerHoldsIsLost(t *testing.T) {
 }
 
 func restored(t *testing.T, r restore, cut bool) {
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: r.own})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: r.own})
 	b := newClientLedger()
 	fill(t, w, b, "us")
 	w.WaitConverged(t)
@@ -97,7 +97,7 @@ func restored(t *testing.T, r restore, cut bool) {
 	if s := w.Status(t, "us"); s.Epoch < 2 || !cut && s.Epoch != 2 {
 		t.Errorf("us goes on in epoch %d", s.Epoch)
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := counter(t, w, name, "us"); got != 45 {
 			t.Errorf("%s: the counter is %d, want 45", name, got)
 		}
@@ -138,7 +138,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 			fill(t, w, b, "us")
 			w.WaitConverged(t)
 			w.Stop(t, "us")
-			w.Dump(t, "us")
+			w.DumpDatabase(t, "us")
 			w.Start(t, "us")
 
 			second := w.StartClone(t, "us", cut)
@@ -154,10 +154,10 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 			second.Stop(t, "us")
 			regiontest.Eventually(t, 30*time.Second, func() string { return shows(t, w, "eu", "/counter/us", "value", "30") })
 			w.Stop(t, "us")
-			w.AdoptClone(t, "us") // the copy, at the address of us
+			w.ReplaceWithClone(t, "us") // the copy, at the address of us
 			w.Start(t, "us")
 			w.WaitConverged(t)
-			for _, name := range w.Names() {
+			for _, name := range w.RegionNames() {
 				if got := counter(t, w, name, "us"); got != 40 {
 					t.Errorf("%s: the counter is %d, want 40", name, got)
 				}
@@ -170,7 +170,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 // vector says: neither an older value, nor that there is none.
 func TestRestore_NoResponseIsOlderThanItsVector(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
+	w := regiontest.New(t, regiontest.Options{OwnPostgresRegion: "us"})
 	w.Stop(t, "us")
 	copyFiles(t, w, "us")
 	w.Start(t, "us")

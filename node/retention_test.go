@@ -23,7 +23,7 @@ func smallPartitions(c *node.Config) {
 // their origin and by who holds a copy (I4).
 func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: smallPartitions})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: smallPartitions})
 	writeEntries(t, w, 5*partitionEntries)
 	w.WaitConverged(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return held(t, w, partitionEntries) })
@@ -31,7 +31,7 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
 	w.WaitConverged(t)
-	regiontest.Throughout(t, position.ReportTimeout+2*time.Second, func() string { // until ap counts as unreachable
+	regiontest.Consistently(t, position.ReportTimeout+2*time.Second, func() string { // until ap counts as unreachable
 		needed := w.QueryInt(t, "ap", "select applied + 1 from vector where origin = 'us'")
 		for name, table := range map[string]string{"us": "outbox", "eu": "inbox"} {
 			if oldest := w.QueryInt(t, name, "select min(seq) from "+table); oldest > needed {
@@ -50,8 +50,8 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 // database remembers it before anything is dropped.
 func TestRetention_DeregistersALostPeer(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: forgetful})
-	release := w.BlockRows(t, "us", "peer", "not new.registered") // first: the writes may take longer than ap may be away
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: forgetful})
+	release := w.BlockRowWrites(t, "us", "peer", "not new.registered") // first: the writes may take longer than ap may be away
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
 	for _, name := range []string{"us", "eu"} {
@@ -67,7 +67,7 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 			}
 		}
 	}
-	regiontest.Throughout(t, time.Second, func() string {
+	regiontest.Consistently(t, time.Second, func() string {
 		if n := w.QueryInt(t, "us", "select count(*) from outbox"); n < 5*partitionEntries {
 			return fmt.Sprintf("us has dropped all but %d entries, and its database says that ap is registered", n)
 		}
@@ -95,20 +95,20 @@ func forgetful(c *node.Config) {
 // long: its peers stay registered until it has. Nor does it lose track of where their logs ended.
 func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: smallPartitions})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: smallPartitions})
 	writeEntries(t, w, 1)
 	w.WaitConverged(t)
 	w.Stop(t, "eu") // so that us does not learn of it at once
 	w.Stop(t, "us")
 	w.QueryInt(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // MaxPeerAbsence is one
-	w.Launch(t, "us")
+	w.StartWithoutWaiting(t, "us")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if metric(t, w, "us", `pangea_space_bytes{store="outbox"}`) == 0 {
 			return "us has not looked after its logs"
 		}
 		return ""
 	})
-	regiontest.Throughout(t, time.Second, func() string {
+	regiontest.Consistently(t, time.Second, func() string {
 		if peers := w.Status(t, "us").Peers; !peers[0].RegisteredForRetention {
 			return fmt.Sprintf("us has de-registered eu: %+v", peers)
 		}
@@ -144,12 +144,12 @@ func held(t *testing.T, w *regiontest.World, n int64) string {
 // which refuses to delete entries.
 func TestRetention_ByAge(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: hasty})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: hasty})
 	w.OK(t, "eu", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=30")
 	denyPurge(t, w, "eu")
 	w.Stop(t, "eu")
 	writeEntries(t, w, 3)
-	regiontest.Throughout(t, 6*time.Second, func() string {
+	regiontest.Consistently(t, 6*time.Second, func() string {
 		if n := w.QueryInt(t, "us", "select count(*) from outbox"); n != 3 {
 			return fmt.Sprintf("us keeps %d entries for eu", n)
 		}
@@ -173,7 +173,7 @@ func TestRetention_ByAge(t *testing.T) {
 // A stream whose entries are all deleted by age still shows that the database is an older copy, though no peer can (I14).
 func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: hasty})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: hasty})
 	writeEntries(t, w, 3)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if n := streamed(t, w, "us") + uint64(w.QueryInt(t, "us", "select count(*) from outbox")); n > 0 {
@@ -182,7 +182,7 @@ func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 		return ""
 	})
 	w.Stop(t, "us")
-	w.Exec(t, "us", w.Database("us"), "update log_head set seq = 1") // as in a copy of its files
+	w.Exec(t, "us", w.DatabaseName("us"), "update log_head set seq = 1") // as in a copy of its files
 	w.Start(t, "us")
 	w.RetryBatch(t, "us", accountLine("ada")) // us refuses it while it ends its log
 	if epoch := w.Status(t, "us").Epoch; epoch == 1 {

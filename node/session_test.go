@@ -42,7 +42,7 @@ func TestSession_ReadsItsWrites(t *testing.T) {
 // own. us's writes over eu's values still win, everywhere: they saw what they replace.
 func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		if c.Region == "eu" {
 			c.ClockSkew = time.Hour
 		}
@@ -57,7 +57,7 @@ func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 		}
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		newClientLedger().checkLedger(t, w, name)
 		if problem := shows(t, w, name, "/profile/p", "value", "us 10"); problem != "" {
 			t.Error(problem)
@@ -72,7 +72,7 @@ func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 func readBack(t *testing.T, w *regiontest.World, x access) {
 	t.Helper()
 	vector := w.OK(t, "us", x.method, x.write, x.body).Header.Get("X-Version-Vector")
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		var header []string
 		if name != "us" {
 			header = []string{"X-Min-Version-Vector", vector, "Prefer", "wait=10"}

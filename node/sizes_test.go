@@ -30,7 +30,7 @@ func BenchmarkBytes(b *testing.B) {
 		{"counter.incr", 0, 1000, 100_000},
 	} {
 		b.Run(fmt.Sprintf("%s/value=%d/lines=%d", c.op, c.value, c.lines), func(b *testing.B) {
-			w := regiontest.New(b, regiontest.Options{Regions: []string{"us", "eu"}, OwnPostgres: "eu"})
+			w := regiontest.New(b, regiontest.Options{Regions: []string{"us", "eu"}, OwnPostgresRegion: "eu"})
 			random := rand.NewChaCha8([32]byte{})
 			w.OK(b, "us", "POST", "/batch", randomLines(random, c.op, c.value, 1), "X-Ack", "all")
 			before := sizes(b, w)

@@ -53,7 +53,7 @@ func losesItsOwner(t *testing.T, writer string) {
 // grantsNothing checks that eu gives a handle to nobody.
 func grantsNothing(t *testing.T, w *regiontest.World, handle string, limit time.Duration) {
 	t.Helper()
-	regiontest.Throughout(t, limit, func() string {
+	regiontest.Consistently(t, limit, func() string {
 		if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:2"}`); a.Status != 503 {
 			return fmt.Sprintf("eu responds with %d %s", a.Status, a.Body)
 		}
@@ -94,7 +94,7 @@ func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	t.Parallel()
 	age := 2 * time.Second
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.MaxPeerAbsence = age })
 	}})
 	w.OK(t, "eu", "POST", "/counter/a/incr", "")
@@ -103,7 +103,7 @@ func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	waitRegistered(t, w, false)
 	age = 24 * time.Hour
 	w.Stop(t, "eu")
-	w.Dump(t, "eu")
+	w.DumpDatabase(t, "eu")
 	w.Start(t, "eu")
 	w.Heal(t, "eu", "ap")
 	waitRegistered(t, w, true)

@@ -38,7 +38,7 @@ func blockedBy(t *testing.T, w *regiontest.World, name, store, peer string, runs
 	if math.IsInf(left, 1) == runsOut {
 		return fmt.Sprintf("%s at %s runs out in %v by its metric: %+v", store, name, left, s)
 	}
-	for _, p := range w.Names() {
+	for _, p := range w.RegionNames() {
 		if blocked := metric(t, w, name, fmt.Sprintf(`pangea_space_blocked{peer=%q,store=%q}`, p, store)); (blocked == 1) != (p == peer) {
 			return fmt.Sprintf("%s at %s is blocked by %s: %v by its metric: %+v", store, name, p, blocked, s)
 		}
@@ -67,7 +67,7 @@ func limit(c *node.Config, change func(*topology.Retention)) {
 // when it is back they go.
 func TestSpace_LogsNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: smallPartitions})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: smallPartitions})
 	writeEntries(t, w, 3*partitionEntries)
 	w.WaitConverged(t)
 	free := func() string {
@@ -92,7 +92,7 @@ func TestSpace_LogsNameThePeerThatTheyAreKeptFor(t *testing.T) {
 func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 	t.Parallel()
 	const limited = 4 << 20
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.MaxBytesPerPeer = limited })
 	}})
@@ -114,7 +114,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	t.Parallel()
 	pace := time.Hour // from the start on
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		if c.Region == "ap" {
 			c.Writer.MinMergeInterval = pace
@@ -137,7 +137,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 		}
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), value, "X-Ack", "peer", "Prefer", "wait=30") // eu is not behind
 	}
-	regiontest.Throughout(t, time.Second, func() string {
+	regiontest.Consistently(t, time.Second, func() string {
 		if p := ap("us"); p.RegisteredForRetention || !p.Reachable {
 			return fmt.Sprintf("ap at us: %+v", p)
 		}
@@ -168,7 +168,7 @@ func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 func TestSpace_ConflictsAreBounded(t *testing.T) {
 	t.Parallel()
 	const keep, races = 10, 30
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.MaxConflicts = keep })
 	}})
@@ -201,7 +201,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 func TestSpace_IdempotencyKeysArePurged(t *testing.T) {
 	t.Parallel()
 	const ttl = 4 * time.Second
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.IdempotencyKeyTTL = ttl })
 	}})
@@ -227,7 +227,7 @@ func TestSpace_IdempotencyKeysArePurged(t *testing.T) {
 // A tombstone names the peer that may not have it, registered or not.
 func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.MonitorInterval = 100 * time.Millisecond }})
+	w := regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) { c.MonitorInterval = 100 * time.Millisecond }})
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)
 	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":1}`)
 	w.WaitConverged(t)
@@ -251,7 +251,7 @@ func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 func TestSpace_StreamIsBoundedAndTheDiskIsSeen(t *testing.T) {
 	t.Parallel()
 	const bytes = 4 << 20
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = bytes })
 	}})

@@ -12,9 +12,9 @@ import (
 // refuseKey has a region's database refuse the profile with a key, until allow is called.
 func refuseKey(t *testing.T, w *regiontest.World, name, key string) (allow func()) {
 	t.Helper()
-	w.Exec(t, name, w.Database(name), `create function audit() returns trigger language plpgsql as $$ begin raise 'audit is broken'; end $$`)
-	w.Exec(t, name, w.Database(name), "create trigger audit before insert on profile for each row when (new.key = '"+key+"') execute function audit()")
-	return func() { w.Exec(t, name, w.Database(name), "drop trigger audit on profile") }
+	w.Exec(t, name, w.DatabaseName(name), `create function audit() returns trigger language plpgsql as $$ begin raise 'audit is broken'; end $$`)
+	w.Exec(t, name, w.DatabaseName(name), "create trigger audit before insert on profile for each row when (new.key = '"+key+"') execute function audit()")
+	return func() { w.Exec(t, name, w.DatabaseName(name), "drop trigger audit on profile") }
 }
 
 // waitResponse waits until a GET has a status, and a text in its body.
@@ -52,10 +52,10 @@ func TestStall_AnEntryThatStopsAllRegionsLeavesThemServing(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	refuseKey(t, w, "eu", "a")
-	w.Exec(t, "ap", w.Database("ap"), "alter table profile add constraint audit check (key <> 'a')")
+	w.Exec(t, "ap", w.DatabaseName("ap"), "alter table profile add constraint audit check (key <> 'a')")
 	w.OK(t, "us", "PUT", "/profile/a", "1")
 	write := func() string {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			w.OK(t, name, "POST", "/counter/b/incr", "")
 		}
 		return ""
@@ -66,7 +66,7 @@ func TestStall_AnEntryThatStopsAllRegionsLeavesThemServing(t *testing.T) {
 		}
 		return ""
 	})
-	regiontest.Throughout(t, time.Second, write)
+	regiontest.Consistently(t, time.Second, write)
 	waitResponse(t, w, "ap", "/readyz", 200, "SQLSTATE 23514")
 }
 
@@ -74,17 +74,17 @@ func TestStall_ADeletionThatTheDatabaseRefusesIsReported(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us"}})
 	refuseKey(t, w, "us", "other")
-	w.Exec(t, "us", w.Database("us"), "create trigger keep before update or delete on profile for each row execute function audit()")
+	w.Exec(t, "us", w.DatabaseName("us"), "create trigger keep before update or delete on profile for each row execute function audit()")
 	w.OK(t, "us", "PUT", "/profile/a", "1", "X-Expires", time.Now().Add(time.Second).Format(time.RFC3339Nano))
 	const failing = "a retry after an error: the database refused a statement"
 	waitResponse(t, w, "us", "/status", 200, failing)
-	regiontest.Throughout(t, 3*time.Second, func() string { // A problem is reported only if no step succeeds in between.
+	regiontest.Consistently(t, 3*time.Second, func() string { // A problem is reported only if no step succeeds in between.
 		if a := w.Do(t, "us", "GET", "/status", ""); !strings.Contains(a.Body, failing) {
 			return a.Body
 		}
 		return ""
 	})
-	w.Exec(t, "us", w.Database("us"), "drop trigger keep on profile")
+	w.Exec(t, "us", w.DatabaseName("us"), "drop trigger keep on profile")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "us", "GET", "/status", ""); strings.Contains(a.Body, failing) || w.QueryInt(t, "us", "select count(*) from profile") > 0 {
 			return a.Body

@@ -30,7 +30,7 @@ func waitStock(t *testing.T, w *regiontest.World, name, key, want string) {
 // openShop returns when an add in us has reached all regions, each with the same share of lamp.
 func openShop(t *testing.T, w *regiontest.World, share int) {
 	t.Helper()
-	n := len(w.Names())
+	n := len(w.RegionNames())
 	regiontest.Eventually(t, regiontest.Timeout, func() string { // until us has learned that all serve
 		key := "/stock/" + strings.ToLower(rand.Text())
 		if a := w.Do(t, "us", "POST", key+"/add", by(n)); a.Field("here") != "1" {
@@ -39,7 +39,7 @@ func openShop(t *testing.T, w *regiontest.World, share int) {
 		return ""
 	})
 	w.OK(t, "us", "POST", "/stock/lamp/add", by(share*n))
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		waitStock(t, w, name, "lamp", fmt.Sprint(share*n, share, 0))
 	}
 }
@@ -85,7 +85,7 @@ func TestStock_IsSoldOnce(t *testing.T) {
 		t.Errorf("five takes of 7 from 30 get\n%s", lines)
 	}
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		balanced(t, w, name)
 	}
 }
@@ -162,7 +162,7 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 			openShop(t, w, 10)
 			w.Stop(t, "us")
-			w.Dump(t, "us")
+			w.DumpDatabase(t, "us")
 			w.Start(t, "us")
 			w.WaitReady(t, "us")
 			w.OK(t, "us", "POST", "/stock/lamp/take", by(1), "X-Ack", "peer", "Prefer", "wait=30")

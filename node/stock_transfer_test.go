@@ -31,7 +31,7 @@ func stockLines(writes ...string) (lines string) {
 func addEverywhere(t *testing.T, w *regiontest.World, key string, share int) {
 	t.Helper()
 	w.OK(t, "us", "POST", "/stock/"+key+"/add", by(3*share))
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		waitStock(t, w, name, key, fmt.Sprint(3*share, share, 0))
 	}
 }
@@ -107,7 +107,7 @@ func TestStock_OneOfSeveralLargeBuyersWins(t *testing.T) {
 	addEverywhere(t, w, "desk", 1000)
 	var buyers sync.WaitGroup
 	statuses := make([]int, 3)
-	for i, name := range w.Names() {
+	for i, name := range w.RegionNames() {
 		lines := stockLines(fmt.Sprint("take lamp ", 3000-i), fmt.Sprint("take desk ", 2998+i))
 		buyers.Go(func() { statuses[i] = w.Do(t, name, "POST", atomicBatch, lines, "Prefer", "wait=20").Status })
 	}
@@ -115,8 +115,8 @@ func TestStock_OneOfSeveralLargeBuyersWins(t *testing.T) {
 	if slices.Sort(statuses); !slices.Equal(statuses, []int{200, 409, 409}) {
 		t.Errorf("the buyers got %v, want one 200 and two 409", statuses)
 	}
-	for _, to := range w.Names() {
-		for _, from := range w.Names() {
+	for _, to := range w.RegionNames() {
+		for _, from := range w.RegionNames() {
 			if n := transfers(t, w, to, from); n > 8 {
 				t.Errorf("%s got units from %s %d times", to, from, n)
 			}

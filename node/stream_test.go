@@ -110,7 +110,7 @@ type streamWorld struct {
 
 func newStreamWorld(t *testing.T, streamBytes int64) *streamWorld {
 	s := &streamWorld{journal: &logtest.Log{}, ledger: newClientLedger()}
-	s.w = regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
+	s.w = regiontest.New(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		limit(c, func(r *topology.Retention) { r.MaxStreamBytes = streamBytes })
 		if c.Region == "us" {
 			c.Logger = slog.New(slog.NewTextHandler(s.journal, &slog.HandlerOptions{Level: slog.LevelWarn}))
@@ -125,7 +125,7 @@ func newStreamWorld(t *testing.T, streamBytes int64) *streamWorld {
 func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 	t.Helper()
 	var clients []func(context.Context)
-	for _, name := range s.w.Names() {
+	for _, name := range s.w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 50*time.Millisecond, func() { s.ledger.send(t, s.w, name, incr("a")) })
 		})
@@ -190,7 +190,7 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 func (s *streamWorld) watch(t *testing.T, d time.Duration) {
 	t.Helper()
 	moved, at := time.Now(), 0.0
-	regiontest.Throughout(t, d, func() string {
+	regiontest.Consistently(t, d, func() string {
 		if got := metric(t, s.w, "eu", `pangea_log_applied_entries{origin="us"}`); got != at {
 			moved, at = time.Now(), got
 		}

@@ -19,7 +19,7 @@ func TestRelay_SurvivorsOfALostRegionCompleteEachOther(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{RelayAfter: after})
 	b, lost := newClientLedger(), crdt.Origin{Region: "us", Epoch: 1}
 	var clients []func(context.Context)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 20*time.Millisecond, func() { b.send(t, w, name, incr(name)) })
 		})

@@ -23,7 +23,7 @@ func interruptions() []interruption {
 	restart := func(t *testing.T, w *regiontest.World, meanwhile func(testing.TB, string)) {
 		w.Stop(t, "eu")
 		meanwhile(t, "eu")
-		w.Launch(t, "eu")
+		w.StartWithoutWaiting(t, "eu")
 	}
 	nothing := func(testing.TB, string) {}
 	return []interruption{
@@ -51,7 +51,7 @@ func interruptions() []interruption {
 			})
 		}},
 		{name: "a restore, and a restart", restored: true, do: func(t *testing.T, w *regiontest.World) {
-			restart(t, w, func(testing.TB, string) { w.Dump(t, "eu"); w.Restore(t, "eu") })
+			restart(t, w, func(testing.TB, string) { w.DumpDatabase(t, "eu"); w.Restore(t, "eu") })
 			w.WaitReady(t, "eu")
 			restart(t, w, nothing)
 		}},
@@ -69,7 +69,7 @@ func TestDeletion_WinsAgainstARestartedRegion(t *testing.T) {
 	for _, i := range interruptions() {
 		t.Run(i.name, func(t *testing.T) {
 			t.Parallel()
-			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, OwnPostgres: i.own})
+			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, OwnPostgresRegion: i.own})
 			sessions := recordsOf(t, w, "us", "session")[:2] // a profile and prefs
 			for _, r := range sessions {
 				r.write(1, "X-Ack", "all")

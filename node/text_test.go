@@ -32,7 +32,7 @@ func TestText_TwoRegionsEditAtOnce(t *testing.T) {
 	w.OK(t, "eu", "POST", "/text/note/splice", splice(" for now"))
 	w.HealAll(t)
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		text := w.OK(t, name, "GET", "/text/note", "").Field("text")
 		if text != "whatbye for now" {
 			t.Errorf("%s has %q", name, text)
@@ -46,7 +46,7 @@ func TestText_SurvivesRestartsAndJoins(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	for i := range 50 {
-		w.OK(t, w.Names()[i%3], "POST", "/text/note/splice", fmt.Sprintf(`{"at":0,"insert":"<%d>"}`, i))
+		w.OK(t, w.RegionNames()[i%3], "POST", "/text/note/splice", fmt.Sprintf(`{"at":0,"insert":"<%d>"}`, i))
 	}
 	w.WaitConverged(t)
 	before := w.OK(t, "eu", "GET", "/text/note", "").Field("text")
@@ -60,12 +60,12 @@ func TestText_SurvivesRestartsAndJoins(t *testing.T) {
 	w.Start(t, "us")
 	w.Start(t, "ap")
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if got := w.OK(t, name, "GET", "/text/note", "").Field("text"); got != want {
 			t.Errorf("%s has %q, want %q", name, got, want)
 		}
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		w.OK(t, name, "POST", "/text/note/splice", `{"at":0,"delete":4}`)
 	}
 	w.WaitConverged(t)

@@ -19,7 +19,7 @@ import (
 func TestFeed_ServesBrowsers(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true, Change: func(c *node.Config) {
+	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true, AdjustConfig: func(c *node.Config) {
 		own.change(c)
 		c.FeedHeartbeatInterval = 100 * time.Millisecond
 	}})}

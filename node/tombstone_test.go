@@ -30,7 +30,7 @@ func TestTombstone_IsCollected(t *testing.T) {
 func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 	t.Parallel()
 	pace := time.Duration(0)
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		if c.Region == "us" {
 			c.Writer.MinMergeInterval = pace
 		}
@@ -63,7 +63,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 }
 
 func tombstones(t *testing.T, w *regiontest.World) string {
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if n := w.QueryInt(t, name, "select count(*) from prefs where value is null"); n != 0 {
 			return fmt.Sprintf("%s has %d tombstones", name, n)
 		}
@@ -74,7 +74,7 @@ func tombstones(t *testing.T, w *regiontest.World) string {
 func checkFieldIsGone(t *testing.T, w *regiontest.World) {
 	t.Helper()
 	w.WaitConverged(t)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if problem := shows(t, w, name, "/prefs/p", "value", "map[g:1]"); problem != "" {
 			t.Error(problem)
 		}

@@ -35,7 +35,7 @@ type tracedWorld struct {
 func TestTrace_FollowsARequestThroughTheWorld(t *testing.T) {
 	t.Parallel()
 	w := &tracedWorld{}
-	w.World = deletingWorld(t, regiontest.Options{Change: func(c *node.Config) {
+	w.World = deletingWorld(t, regiontest.Options{AdjustConfig: func(c *node.Config) {
 		c.Topology.Pins, c.Logger = region.Pins{"gdpr:": "eu"}, slog.New(slog.NewTextHandler(&w.log, nil)).With("region", c.Region)
 	}})
 	waitAgreed(t, w.World, w.Topology.Handles)

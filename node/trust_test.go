@@ -38,7 +38,7 @@ type secureWorld struct {
 func TestTrust_AdmitsByRole(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) {
+	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, AdjustConfig: func(c *node.Config) {
 		own.change(c)
 		c.FeedHeartbeatInterval = 200 * time.Millisecond
 	}})}
@@ -249,22 +249,22 @@ func (w secureWorld) seeds(t *testing.T) {
 func TestTrust_ComesRegionByRegion(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: own.change})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: own.change})
 	strict := trusttest.Secure(t, w.Topology)
 	lenient := *strict
 	lenient.Insecure = true
 	tools := *w.Topology
 	for i, step := range []*topology.Topology{&lenient, &lenient, strict, strict} {
-		name := w.Names()[i%2]
+		name := w.RegionNames()[i%2]
 		w.Stop(t, name)
 		if own[name] = step; step == strict {
 			tools.TrustPath, w.Topology = strict.TrustPath, &tools
 		}
 		w.Start(t, name)
-		for j, at := range w.Names() {
+		for j, at := range w.RegionNames() {
 			w.OK(t, at, "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=30")
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
-				if a := w.Do(t, at, "PUT", "/handle/"+handleOf(w, w.Names()[1-j], i), `{"claimant":"ada"}`); a.Status/100 != 2 {
+				if a := w.Do(t, at, "PUT", "/handle/"+handleOf(w, w.RegionNames()[1-j], i), `{"claimant":"ada"}`); a.Status/100 != 2 {
 					return a.Body
 				}
 				return ""

@@ -29,20 +29,20 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 	former := formerBuild(t)
 	w := regiontest.New(t, regiontest.Options{ManualStart: true})
 	stop := map[string]func(){}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		stop[name] = runBuild(t, w, former, name)
 	}
-	for done, name := range w.Names() {
+	for done, name := range w.RegionNames() {
 		stop[name]()
-		w.Launch(t, name)
-		for _, at := range w.Names() {
+		w.StartWithoutWaiting(t, name)
+		for _, at := range w.RegionNames() {
 			w.WaitReady(t, at)
 		}
-		for i, at := range w.Names() {
+		for i, at := range w.RegionNames() {
 			w.OK(t, at, "POST", "/counter/a/incr", "", "X-Ack", "all")
 			w.OK(t, name, "PUT", "/handle/"+handleOf(w, at, 10*done+i), `{"claimant":"user:1"}`)
 		}
-		for _, at := range w.Names() {
+		for _, at := range w.RegionNames() {
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				return shows(t, w, at, "/counter/a", "value", fmt.Sprint(3*(done+1)))
 			})
@@ -51,7 +51,7 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 			t.Errorf("an edit with %d of 3 regions upgraded: %d %s", done+1, a.Status, a.Body)
 		}
 	}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if a := w.Do(t, name, "POST", "/text/b/splice", splice(name), "X-Ack", "all"); a.Status != 200 {
 				return a.Body
@@ -127,7 +127,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	w.Stop(t, "us")
 	was := w.QueryInt(t, "us", "select version from schema_version")
 	newer := w.QueryInt(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
-	w.Launch(t, "us")
+	w.StartWithoutWaiting(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if a := w.Do(t, "us", "GET", "/readyz", ""); a.Status != 503 || !strings.Contains(a.Body, want) {
@@ -178,7 +178,7 @@ func readsRelease(t *testing.T, commit string, kinds int, reads map[string]strin
 		t.Errorf("%s: events of kinds %v were read, want all %d", commit, found, kinds)
 	}
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true})
-	w.Exec(t, "us", w.Database("us"), string(dump))
+	w.Exec(t, "us", w.DatabaseName("us"), string(dump))
 	w.Start(t, "us")
 	for path, want := range reads {
 		if a := w.Do(t, "us", "GET", path, ""); !strings.Contains(a.Body, want) {

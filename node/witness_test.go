@@ -20,7 +20,7 @@ import (
 func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	t.Parallel()
 	var all *topology.Topology
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) { c.Topology = all }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, AdjustConfig: func(c *node.Config) { c.Topology = all }})
 	with := *w.Topology
 	with.Witness = &topology.Witness{HTTP: porttest.Address(t), NATS: porttest.Address(t)}
 	all = &with
@@ -33,12 +33,12 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	leader, n := "", 0
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		n++
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			if leader == "" && claimed(t, w, name, fmt.Sprintf("/handle/%s%d", name, n), "user:1") == "" {
 				leader = name
 			}
 		}
-		if leader == "" || w.World(t, leader).Homes[0].Owner != w.World(t, leader).Homes[1].Owner {
+		if leader == "" || w.WorldStatus(t, leader).Homes[0].Owner != w.WorldStatus(t, leader).Homes[1].Owner {
 			return "no region owns all handles"
 		}
 		return ""
@@ -50,7 +50,7 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	}
 	w.OK(t, leader, "POST", atomicBatch, accountLine("ada")+claimLine("ada", "ada"))
 	wantRefusal(t, w.Do(t, leader, "POST", atomicBatch, accountLine("bob")+claimLine("bob", "bob"), "X-Ack", "peer"), 504, "not-acknowledged", 0)
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		if name != leader && claimed(t, w, name, "/handle/other", "user:1") == "" {
 			t.Errorf("%s leads, and %s too", leader, name)
 		}
@@ -58,7 +58,7 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	w.HealAll(t)
 	waitMembers(t, w, "eu", "us", region.Witness)
 	for i := range 8 {
-		for _, name := range w.Names() {
+		for _, name := range w.RegionNames() {
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				return shows(t, w, name, fmt.Sprintf("/handle/one%d", i), "claimant", leader)
 			})

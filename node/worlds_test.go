@@ -20,7 +20,7 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 	first := newClusterWorld(t)
 	first.waitSeen(t)
 	journals := map[string]*logtest.Log{"us": {}, "eu": {}, "ap": {}}
-	second := regiontest.New(t, regiontest.Options{Clustered: "us", ShareNATSWith: first.w, Change: func(c *node.Config) {
+	second := regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", ShareNATSWith: first.w, AdjustConfig: func(c *node.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(journals[c.Region], nil))
 	}})
 	for name, journal := range journals {
@@ -40,13 +40,13 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 	first.rebuilt = 0 // the new process counts from there
 	first.resume()
 	first.check(t)
-	for _, name := range second.Names() {
+	for _, name := range second.RegionNames() {
 		if v := second.Status(t, name).Vector; strings.Count(v, "=") != 1 {
 			t.Errorf("%s of the second world has applied %s", name, v)
 		}
 	}
 
-	named := regiontest.New(t, regiontest.Options{Clustered: "us", ShareNATSWith: first.w, Name: "staging"})
+	named := regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", ShareNATSWith: first.w, NATSWorldName: "staging"})
 	named.OK(t, "us", "PUT", "/profile/named", "1", "X-Ack", "all", "Prefer", "wait=30")
 	named.WaitConverged(t)
 	first.check(t)

@@ -41,7 +41,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 		return a.ComparedFraction > 0.99 && a.Digests[0].Vector != a.Digests[1].Vector
 	})
 
-	w.Exec(t, "eu", w.Database("eu"), "update profile set value = '2' where key <> 'gone'")
+	w.Exec(t, "eu", w.DatabaseName("eu"), "update profile set value = '2' where key <> 'gone'")
 	want := []console.DivergedRecord{{Class: "profile", Key: calm}, {Class: "profile", Key: neighbour}}
 	page.until("both rows are named", func(s console.Snapshot) bool {
 		return s.Convergence.Verdict == console.VerdictDiverged && slices.Equal(s.Convergence.Differences, want)
@@ -50,7 +50,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 		t.Errorf("the difference is not reported: %+v", page.events)
 	}
 
-	w.Exec(t, "us", w.Database("us"), "delete from entry")
+	w.Exec(t, "us", w.DatabaseName("us"), "delete from entry")
 	page.until("without the log that is not known", func(s console.Snapshot) bool {
 		return s.Convergence.Verdict == console.VerdictBehind && slices.Contains(s.Convergence.SkippedClasses, "profile")
 	})

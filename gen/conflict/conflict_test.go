@@ -75,7 +75,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 	}{{state.HLC, false, true}, {state.WallClock, false, true}, {state.HLC, true, false}, {state.WallClock, true, true}} {
 		t.Run(fmt.Sprint(test.mode, ", seen ", test.seen), func(t *testing.T) {
 			t.Parallel()
-			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 				c.Clock = test.mode
 				if c.Region == "eu" {
 					c.ClockSkew = -time.Minute

@@ -15,7 +15,7 @@ import (
 func TestVerify_FindsTheRowThatWasChangedBehindTheRegionsBack(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	regions := map[string]string{}
-	for _, name := range w.Names() {
+	for _, name := range w.RegionNames() {
 		regions[name] = w.URL(name, "")
 		w.OK(t, name, "POST", "/counter/hits/incr", "")
 		w.OK(t, name, "PUT", "/profile/"+name, `{"name":"Ada"}`)

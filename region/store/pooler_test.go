@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// PgBouncer refuses the settings of a connection, or drops them, and may give each transaction to another process of the
+// StartPgBouncer refuses the settings of a connection, or drops them, and may give each transaction to another process of the
 // database. A region works with it if it keeps the process, and otherwise says what is in its way.
 func TestStore_BehindAPooler(t *testing.T) {
 	const drops = "plan_cache_mode, enable_seqscan, enable_bitmapscan, jit, statement_timeout, idle_session_timeout, " +
@@ -28,7 +28,7 @@ func TestStore_BehindAPooler(t *testing.T) {
 		"that changes the process": {"pool_mode = transaction\nignore_startup_parameters = " + drops, store.ErrUnusableDSN},
 	} {
 		t.Run(what, func(t *testing.T) {
-			address := regiontest.PgBouncer(t, fmt.Sprintf("[databases]\n* = host=127.0.0.1 port=%s user=%s password=x\n[pgbouncer]\n%s", port, user, c.settings))
+			address := regiontest.StartPgBouncer(t, fmt.Sprintf("[databases]\n* = host=127.0.0.1 port=%s user=%s password=x\n[pgbouncer]\n%s", port, user, c.settings))
 			s, err := store.Open(t.Context(), store.Config{Region: "us", DSN: "postgres://" + user + "@" + address + "/" + name + "?sslmode=disable"})
 			if err != nil {
 				t.Fatal(err)

@@ -172,11 +172,11 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 			}
 			head := r.tracker.Local().Head
 			r.claim(head.Seq, head.Checksum)
-			r.wire.Limit(0, 0)
-			r.wire.Cut()
+			r.wire.LimitBytes(0, 0)
+			r.wire.CutConnections()
 			r.mustExec(t, put)
-			r.wire.Limit(-1, -1)
-			r.wire.Cut()
+			r.wire.LimitBytes(-1, -1)
+			r.wire.CutConnections()
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				r.claim(head.Seq, head.Checksum)
 				if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
@@ -214,7 +214,7 @@ func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r.waitVerified(t)
 	r.write(t)
 	r.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
-	r.wire.Kill(t)
+	r.wire.SimulateClientCrash(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 			return err.Error()
@@ -282,7 +282,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	r.writer.ReportRollback(us, 7, "it is planted")
 	goesOn(8)
 	r.writer.ReportRollback(us, 8, "it is about a log that has ended")
-	regiontest.Throughout(t, 2*time.Second, func() string {
+	regiontest.Consistently(t, 2*time.Second, func() string {
 		if l := r.tracker.Local(); l.Origin.Epoch != 8 {
 			return "the log is " + l.Origin.String()
 		}

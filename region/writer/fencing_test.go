@@ -81,7 +81,7 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 				outcome <- err
 			}()
 			backend := r.waitBlocked(t)
-			r.wire.Kill(t)
+			r.wire.SimulateClientCrash(t)
 			if !wins {
 				number(t, r.sql(t), "select pg_terminate_backend($1)::int", backend)
 			}

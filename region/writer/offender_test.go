@@ -55,9 +55,9 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 			var acknowledged, unknown int64
 			for bytes := 1; bytes < 2500; bytes += 83 {
 				if way == "up" {
-					r.wire.Limit(bytes, -1)
+					r.wire.LimitBytes(bytes, -1)
 				} else {
-					r.wire.Limit(-1, bytes/4)
+					r.wire.LimitBytes(-1, bytes/4)
 				}
 				for range 3 {
 					ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
@@ -72,7 +72,7 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 						t.Fatalf("at %d bytes: %v", bytes, err)
 					}
 				}
-				r.wire.Limit(-1, -1)
+				r.wire.LimitBytes(-1, -1)
 				r.waitWritable(t, &acknowledged)
 			}
 			value := number(t, r.sql(t), "select value from counter_value where key = 'a'")

@@ -19,7 +19,7 @@ import (
 func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	t.Parallel()
 	pair := newPair(t)
-	cut := func(_ *testing.T, r *rig) { r.wire.Cut() }
+	cut := func(_ *testing.T, r *rig) { r.wire.CutConnections() }
 	cancel := func(t *testing.T, r *rig) {
 		number(t, r.sql(t), "select count(pg_cancel_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
 	}
@@ -103,7 +103,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			}
 			outcome := r.begin(t)
 			r.waitBlocked(t)
-			r.wire.Limit(-1, 0) // the commit has arrived, its response will not
+			r.wire.LimitBytes(-1, 0) // the commit has arrived, its response will not
 			if err := tx.Rollback(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -114,7 +114,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 				return ""
 			})
 			r.mustExec(t, c.put)
-			r.wire.Limit(-1, -1)
+			r.wire.LimitBytes(-1, -1)
 			if err := <-outcome; !errors.Is(err, c.want) {
 				t.Errorf("the result is %v, want %v", err, c.want)
 			}

@@ -50,7 +50,7 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		}
 		return ""
 	})
-	r.wire.Cut()
+	r.wire.CutConnections()
 	for _, key := range []string{"b", "c", "d"} {
 		time.Sleep(2 * time.Second) // after 5 s without a session the region would not be ready
 		if n, err := r.store.Counter(t.Context(), key); err != nil {

@@ -47,7 +47,7 @@ func TestInbox_AnUnreadableEntryStopsItsLogOnly(t *testing.T) {
 	}
 
 	r.spoil(t, eu.log[1].Payload)
-	r.wire.Cut() // the next session reads it again
+	r.wire.CutConnections() // the next session reads it again
 	r.waitApplied(t, crdt.Vector{ap.origin: 2, eu.origin: 4})
 	if got := stopped(t, reg); len(got) != 0 {
 		t.Errorf("after the repair the metric says %v", got)

@@ -29,13 +29,13 @@ func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 	}
 	second := &World{
 		Topology: &topo, Links: w.Links,
-		opts: w.opts, shared: w.shared, own: w.own, id: w.id, suffix: dumpSuffix, running: map[string]*running{},
+		opts: w.opts, sharedPostgres: w.sharedPostgres, dedicatedPostgres: w.dedicatedPostgres, databasePrefix: w.databasePrefix, databaseSuffix: dumpSuffix, runningRegions: map[string]*runningRegion{},
 		dir: w.dir + "/second",
 	}
 	must(t, os.MkdirAll(second.dir, 0o755))
 	copyDir(t, w.storeDir(name)+dumpSuffix, second.storeDir(name))
 	t.Cleanup(func() {
-		for name := range second.running {
+		for name := range second.runningRegions {
 			second.Stop(t, name)
 		}
 	})
@@ -43,10 +43,10 @@ func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 	return second
 }
 
-// AdoptClone replaces the region's database and stream with those of its stopped clone.
-func (w *World) AdoptClone(t testing.TB, name string) {
+// ReplaceWithClone replaces the region's database and stream with those of its stopped clone.
+func (w *World) ReplaceWithClone(t testing.TB, name string) {
 	t.Helper()
-	w.dropDatabase(t, name, w.Database(name))
-	w.Exec(t, name, "postgres", "alter database "+w.Database(name)+dumpSuffix+" rename to "+w.Database(name))
+	w.dropDatabase(t, name, w.DatabaseName(name))
+	w.Exec(t, name, "postgres", "alter database "+w.DatabaseName(name)+dumpSuffix+" rename to "+w.DatabaseName(name))
 	copyDir(t, w.dir+"/second/"+name, w.storeDir(name))
 }

@@ -13,14 +13,14 @@ import (
 func (w *World) createDatabases(t testing.TB) {
 	t.Helper()
 	var err error
-	if w.shared, err = Postgres(); err != nil {
+	if w.sharedPostgres, err = Postgres(); err != nil {
 		t.Fatalf("start Postgres: %v", err)
 	}
-	if w.opts.OwnPostgres != "" {
-		w.own = startTempPostgres(t, w.opts.OwnDisk)
+	if w.opts.OwnPostgresRegion != "" {
+		w.dedicatedPostgres = startTempPostgres(t, w.opts.OwnPostgresDir)
 	}
 	for _, name := range w.opts.Regions {
-		w.createDatabase(t, name, w.Database(name), "template1")
+		w.createDatabase(t, name, w.DatabaseName(name), "template1")
 	}
 }
 
@@ -38,23 +38,25 @@ func startTempPostgres(t testing.TB, parent string) *postgres.Cluster {
 	return c
 }
 
-// Cluster returns the Postgres cluster that holds the named region's database.
-func (w *World) Cluster(name string) *postgres.Cluster {
-	if name == w.opts.OwnPostgres {
-		return w.own
+// PostgresCluster returns the Postgres cluster that holds the named region's database.
+func (w *World) PostgresCluster(name string) *postgres.Cluster {
+	if name == w.opts.OwnPostgresRegion {
+		return w.dedicatedPostgres
 	}
-	return w.shared
+	return w.sharedPostgres
 }
 
-// Database returns the name of a region's database.
-func (w *World) Database(name string) string { return w.id + "_" + name + w.suffix }
+// DatabaseName returns the name of a region's database.
+func (w *World) DatabaseName(name string) string {
+	return w.databasePrefix + "_" + name + w.databaseSuffix
+}
 
 // DSN returns the connection string of a region's database.
-func (w *World) DSN(name string) string { return w.Cluster(name).DSN(w.Database(name)) }
+func (w *World) DSN(name string) string { return w.PostgresCluster(name).DSN(w.DatabaseName(name)) }
 
 func (w *World) Exec(t testing.TB, name, database, statement string) {
 	t.Helper()
-	db, err := sql.Open("postgres", w.Cluster(name).DSN(database))
+	db, err := sql.Open("postgres", w.PostgresCluster(name).DSN(database))
 	must(t, err)
 	defer db.Close()
 	if _, err := db.ExecContext(t.Context(), statement); err != nil {
@@ -74,25 +76,25 @@ func (w *World) QueryInt(t testing.TB, name, query string, args ...any) (n int64
 	return n
 }
 
-// Lock blocks all writes to a table of a region's database until release is called.
-func (w *World) Lock(t testing.TB, name, table string) (release func()) {
+// LockTable blocks all writes to a table of a region's database until release is called.
+func (w *World) LockTable(t testing.TB, name, table string) (release func()) {
 	t.Helper()
-	return w.transaction(t, name, "lock table "+table+" in exclusive mode")
+	return w.holdTransactionOpen(t, name, "lock table "+table+" in exclusive mode")
 }
 
-// BlockRows blocks inserts and updates of table whose new row satisfies condition, until release is called.
-func (w *World) BlockRows(t testing.TB, name, table, condition string) (release func()) {
+// BlockRowWrites blocks inserts and updates of table whose new row satisfies condition, until release is called.
+func (w *World) BlockRowWrites(t testing.TB, name, table, condition string) (release func()) {
 	t.Helper()
 	const key = 7
-	release = w.transaction(t, name, fmt.Sprintf("select pg_advisory_xact_lock(%d)", key))
-	w.Exec(t, name, w.Database(name), fmt.Sprintf(`create function hold() returns trigger language plpgsql as $$ begin
+	release = w.holdTransactionOpen(t, name, fmt.Sprintf("select pg_advisory_xact_lock(%d)", key))
+	w.Exec(t, name, w.DatabaseName(name), fmt.Sprintf(`create function hold() returns trigger language plpgsql as $$ begin
 		perform pg_advisory_xact_lock(%d); return new; end $$`, key))
-	w.Exec(t, name, w.Database(name), fmt.Sprintf("create trigger hold before insert or update on %s for each row when (%s) execute function hold()", table, condition))
+	w.Exec(t, name, w.DatabaseName(name), fmt.Sprintf("create trigger hold before insert or update on %s for each row when (%s) execute function hold()", table, condition))
 	return release
 }
 
-// transaction runs statement in a new transaction, which remains open until end rolls it back.
-func (w *World) transaction(t testing.TB, name, statement string) (end func()) {
+// holdTransactionOpen runs statement in a new transaction, which remains open until end rolls it back.
+func (w *World) holdTransactionOpen(t testing.TB, name, statement string) (end func()) {
 	t.Helper()
 	db, err := sql.Open("postgres", w.DSN(name))
 	must(t, err)

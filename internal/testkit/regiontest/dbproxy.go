@@ -19,9 +19,9 @@ type DBProxy struct {
 	mu               sync.Mutex
 	network, address string // the address of the database server, as net.Dial takes it
 	// These are the numbers of bytes that the proxy will still forward in each direction. Negative means unlimited.
-	up, down int
-	conns    map[net.Conn]bool
-	accepted int
+	bytesLeftToServer, bytesLeftToClient int
+	conns                                map[net.Conn]bool
+	numAccepted                          int
 }
 
 // NewDBProxy runs a proxy for the database at dsn until the test ends.
@@ -31,7 +31,7 @@ func NewDBProxy(t testing.TB, dsn string) *DBProxy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &DBProxy{up: -1, down: -1, conns: map[net.Conn]bool{}}
+	w := &DBProxy{bytesLeftToServer: -1, bytesLeftToClient: -1, conns: map[net.Conn]bool{}}
 	w.Redirect(pgconn.NetworkAddress(direct.Host, direct.Port))
 	if w.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		t.Fatal(err)
@@ -50,7 +50,7 @@ func NewDBProxy(t testing.TB, dsn string) *DBProxy {
 	})
 	t.Cleanup(func() {
 		_ = w.listener.Close()
-		w.Cut()
+		w.CutConnections()
 		carrying.Wait()
 	})
 	return w
@@ -75,35 +75,35 @@ func (w *DBProxy) forward(client net.Conn) {
 	defer server.Close()
 	w.mu.Lock()
 	w.conns[client] = true
-	w.accepted++
+	w.numAccepted++
 	w.mu.Unlock()
 	var pumps sync.WaitGroup
-	pumps.Go(func() { w.pump(server, client, &w.up) })
-	pumps.Go(func() { w.pump(client, server, &w.down) })
+	pumps.Go(func() { w.copyWithinBudget(server, client, &w.bytesLeftToServer) })
+	pumps.Go(func() { w.copyWithinBudget(client, server, &w.bytesLeftToClient) })
 	pumps.Wait()
 }
 
 // copyWithinBudget copies bytes between two connections until either closes or the byte budget is used up, and then
 // closes both.
-func (w *DBProxy) pump(to, from net.Conn, budget *int) {
+func (w *DBProxy) copyWithinBudget(to, from net.Conn, budget *int) {
 	defer to.Close()
 	defer from.Close()
 	buf := make([]byte, 32<<10)
 	for {
 		n, err := from.Read(buf)
-		if n = w.spend(budget, n); n > 0 {
+		if n = w.spendByteBudget(budget, n); n > 0 {
 			if _, err := to.Write(buf[:n]); err != nil {
 				return
 			}
 		}
-		if err != nil || w.spent(budget) {
+		if err != nil || w.isBudgetSpent(budget) {
 			return
 		}
 	}
 }
 
-// spend takes n bytes off the budget and returns how many of them may pass.
-func (w *DBProxy) spend(budget *int, n int) int {
+// spendByteBudget takes n bytes off the budget and returns how many of them may pass.
+func (w *DBProxy) spendByteBudget(budget *int, n int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if *budget < 0 {
@@ -114,41 +114,41 @@ func (w *DBProxy) spend(budget *int, n int) int {
 	return n
 }
 
-func (w *DBProxy) spent(budget *int) bool {
+func (w *DBProxy) isBudgetSpent(budget *int) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return *budget == 0
 }
 
-// Limit sets how many more bytes may pass to and from the server. Negative means unlimited.
-func (w *DBProxy) Limit(up, down int) {
+// LimitBytes sets how many more bytes may pass to and from the server. Negative means unlimited.
+func (w *DBProxy) LimitBytes(up, down int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.up, w.down = up, down
+	w.bytesLeftToServer, w.bytesLeftToClient = up, down
 }
 
-// Kill cuts every connection as if the client had crashed, so that even its cancel request is blocked. It returns after
+// SimulateClientCrash cuts every connection as if the client had crashed, so that even its cancel request is blocked. It returns after
 // the cancel request and a reconnect have both failed.
-func (w *DBProxy) Kill(t testing.TB) {
+func (w *DBProxy) SimulateClientCrash(t testing.TB) {
 	t.Helper()
-	w.Limit(0, 0)
+	w.LimitBytes(0, 0)
 	w.mu.Lock()
-	before := w.accepted
+	before := w.numAccepted
 	w.mu.Unlock()
-	w.Cut()
+	w.CutConnections()
 	Eventually(t, Timeout, func() string {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if n := w.accepted - before; n < 3 {
+		if n := w.numAccepted - before; n < 3 {
 			return fmt.Sprintf("%d connections tried", n)
 		}
 		return ""
 	})
-	w.Limit(-1, -1)
+	w.LimitBytes(-1, -1)
 }
 
-// Cut closes every client's connection.
-func (w *DBProxy) Cut() {
+// CutConnections closes every client's connection.
+func (w *DBProxy) CutConnections() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for c := range w.conns {

@@ -68,7 +68,7 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
-	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // retry: a restored region is briefly not ready when it detects the rollback
+	if _, restored := w.restoredRegions.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // retry: a restored region is briefly not ready when it detects the rollback
 		Eventually(t, Timeout, func() string {
 			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
 				return a.Body
@@ -115,30 +115,30 @@ func firstFailedLine(responses string) string {
 
 func (w *World) Status(t testing.TB, name string) (s region.Status) {
 	t.Helper()
-	w.read(t, name, "/status", &s)
+	w.getJSON(t, name, "/status", &s)
 	return s
 }
 
-func (w *World) World(t testing.TB, name string) (s region.WorldStatus) {
+func (w *World) WorldStatus(t testing.TB, name string) (s region.WorldStatus) {
 	t.Helper()
-	w.read(t, name, "/world", &s)
+	w.getJSON(t, name, "/world", &s)
 	return s
 }
 
 func (w *World) Digest(t testing.TB, name string) (d region.Digest) {
 	t.Helper()
-	w.read(t, name, "/digest", &d)
+	w.getJSON(t, name, "/digest", &d)
 	return d
 }
 
 func (w *World) Ledger(t testing.TB, name string) []region.LedgerRow {
 	t.Helper()
 	var l struct{ Ledger []region.LedgerRow }
-	w.read(t, name, "/ledger", &l)
+	w.getJSON(t, name, "/ledger", &l)
 	return l.Ledger
 }
 
-func (w *World) read(t testing.TB, name, path string, into any) {
+func (w *World) getJSON(t testing.TB, name, path string, into any) {
 	t.Helper()
 	if err := json.Unmarshal([]byte(w.OK(t, name, "GET", path, "").Body), into); err != nil {
 		t.Fatalf("%s of %s: %v", path, name, err)

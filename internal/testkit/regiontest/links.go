@@ -19,8 +19,8 @@ func (w *World) Heal(t testing.TB, a, b string) {
 
 func (w *World) HealAll(t testing.TB) {
 	t.Helper()
-	for i, a := range w.Names() {
-		for _, b := range w.Names()[:i] {
+	for i, a := range w.RegionNames() {
+		for _, b := range w.RegionNames()[:i] {
 			w.Heal(t, a, b)
 		}
 	}

@@ -18,8 +18,8 @@ func (w *World) Destroy(t testing.TB, name string) {
 // LoseDatabase empties the database of a stopped region, and leaves its stream unchanged.
 func (w *World) LoseDatabase(t testing.TB, name string) {
 	t.Helper()
-	w.dropDatabase(t, name, w.Database(name))
-	w.createDatabase(t, name, w.Database(name), "template1")
+	w.dropDatabase(t, name, w.DatabaseName(name))
+	w.createDatabase(t, name, w.DatabaseName(name), "template1")
 }
 
 // RemoveStream deletes the JetStream files of a stopped region.
@@ -33,10 +33,10 @@ func (w *World) storeDir(name string) string { return w.dir + "/" + name }
 // dumpSuffix is appended to the names of the database and the directory that DumpDatabase creates.
 const dumpSuffix = "_dump"
 
-// Dump copies the database of a stopped region, for Restore. It also copies an embedded stream, for StartClone.
-func (w *World) Dump(t testing.TB, name string) {
+// DumpDatabase copies the database of a stopped region, for Restore. It also copies an embedded stream, for StartClone.
+func (w *World) DumpDatabase(t testing.TB, name string) {
 	t.Helper()
-	w.createDatabase(t, name, w.Database(name)+dumpSuffix, w.Database(name))
+	w.createDatabase(t, name, w.DatabaseName(name)+dumpSuffix, w.DatabaseName(name))
 	if _, err := os.Stat(w.storeDir(name)); err == nil {
 		copyDir(t, w.storeDir(name), w.storeDir(name)+dumpSuffix)
 	}
@@ -46,9 +46,9 @@ func (w *World) Dump(t testing.TB, name string) {
 // unchanged.
 func (w *World) Restore(t testing.TB, name string) {
 	t.Helper()
-	w.restored.Store(name, true)
-	w.dropDatabase(t, name, w.Database(name))
-	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumpSuffix)
+	w.restoredRegions.Store(name, true)
+	w.dropDatabase(t, name, w.DatabaseName(name))
+	w.createDatabase(t, name, w.DatabaseName(name), w.DatabaseName(name)+dumpSuffix)
 }
 
 // copyDir replaces the destination directory with a copy of the source directory, preserving file ownership.

@@ -16,11 +16,11 @@ import (
 // Postgres returns the Postgres cluster that all tests of this process share, starting it on first use. Each test
 // creates its own databases.
 var Postgres = sync.OnceValues(func() (*postgres.Cluster, error) {
-	started = true
+	postgresStarted = true
 	return postgres.StartTemporary(context.Background(), "")
 })
 
-var started bool // whether any test has called Postgres
+var postgresStarted bool // whether any test has called Postgres
 
 // Main runs the tests of a package, stops the shared Postgres, and fails if a goroutine has leaked. Call it from
 // TestMain.
@@ -29,7 +29,7 @@ func Main(m *testing.M) {
 		os.Exit(code)
 	}
 	code := m.Run()
-	if started {
+	if postgresStarted {
 		if cluster, err := Postgres(); err == nil {
 			if err := cluster.Close(); err != nil {
 				fmt.Fprintln(os.Stderr, "end the tests' Postgres:", err)

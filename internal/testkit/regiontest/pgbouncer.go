@@ -13,9 +13,9 @@ import (
 	"github.com/pangea-db/pangea/local/apt"
 )
 
-// PgBouncer runs PgBouncer with config until the test ends, and returns its address. It installs the program if
+// StartPgBouncer runs StartPgBouncer with config until the test ends, and returns its address. It installs the program if
 // necessary.
-func PgBouncer(t testing.TB, config string) (address string) {
+func StartPgBouncer(t testing.TB, config string) (address string) {
 	t.Helper()
 	const program = "/usr/sbin/pgbouncer"
 	if _, err := os.Stat(program); err != nil {

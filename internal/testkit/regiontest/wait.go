@@ -39,9 +39,9 @@ func Eventually(t testing.TB, limit time.Duration, check func() string) {
 	}
 }
 
-// Throughout polls check for the duration limit, and fails the test as soon as the result is not "". It spends at most
+// Consistently polls check for the duration limit, and fails the test as soon as the result is not "". It spends at most
 // a quarter of the time in check.
-func Throughout(t testing.TB, limit time.Duration, check func() string) {
+func Consistently(t testing.TB, limit time.Duration, check func() string) {
 	t.Helper()
 	for end := time.Now().Add(limit); time.Now().Before(end); {
 		begin := time.Now()
@@ -55,7 +55,7 @@ func Throughout(t testing.TB, limit time.Duration, check func() string) {
 func (w *World) WaitReady(t testing.TB, name string) {
 	t.Helper()
 	Eventually(t, Timeout, func() string {
-		if r := w.running[name]; r != nil {
+		if r := w.runningRegions[name]; r != nil {
 			select {
 			case err := <-r.done:
 				r.done <- err
@@ -77,7 +77,7 @@ func (w *World) WaitConverged(t testing.TB) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), Timeout)
 	defer cancel()
 	regions := map[string]string{}
-	for name := range w.running {
+	for name := range w.runningRegions {
 		regions[name] = w.URL(name, "")
 	}
 	report, err := verify.Compare(ctx, trust.NewCLIAccess(w.Topology), regions, t.Output())

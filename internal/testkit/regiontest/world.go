@@ -23,40 +23,40 @@ import (
 
 // Options configures a World. The zero value gives three regions with round trips of 20 ms.
 type Options struct {
-	Regions       []string           // the names of the regions; default us, eu and ap
-	RTT           time.Duration      // the round-trip time between any two regions; default 20 ms
-	RelayAfter    time.Duration      // how long a region must be unreachable before peers relay its log; default never
-	Pins          region.Pins        // the key prefixes that are stored in only one region, as in topology.yaml
-	Change        func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
-	ManualStart   bool               // whether the test, rather than New, starts the regions
-	OwnPostgres   string             // a region that gets its own Postgres server, so that the test can stop that server
-	OwnDisk       string             // the parent directory of the Postgres files of OwnPostgresRegion; default os.TempDir
-	Clustered     string             // a region that publishes its log to an external NATS cluster instead of an embedded server
-	ShareNATSWith *World             // another test deployment whose NATS cluster this one reuses
-	Name          string             // the name that distinguishes this deployment from others in the NATS cluster
+	Regions           []string           // the names of the regions; default us, eu and ap
+	RTT               time.Duration      // the round-trip time between any two regions; default 20 ms
+	RelayAfter        time.Duration      // how long a region must be unreachable before peers relay its log; default never
+	Pins              region.Pins        // the key prefixes that are stored in only one region, as in topology.yaml
+	AdjustConfig      func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
+	ManualStart       bool               // whether the test, rather than New, starts the regions
+	OwnPostgresRegion string             // a region that gets its own Postgres server, so that the test can stop that server
+	OwnPostgresDir    string             // the parent directory of the Postgres files of OwnPostgresRegion; default os.TempDir
+	NATSClusterRegion string             // a region that publishes its log to an external NATS cluster instead of an embedded server
+	ShareNATSWith     *World             // another test deployment whose NATS cluster this one reuses
+	NATSWorldName     string             // the name that distinguishes this deployment from others in the NATS cluster
 }
 
 // World is a set of regions in this process.
 type World struct {
 	Topology *topology.Topology
 	Links    *links.Network
-	NATS     *NATSCluster // the NATS cluster of the region Options.Clustered
+	NATS     *NATSCluster // the NATS cluster of the region Options.NATSClusterRegion
 
-	opts    Options
-	shared  *postgres.Cluster
-	own     *postgres.Cluster // the Postgres cluster of the region Options.OwnPostgres
-	dir     string
-	id      string
-	suffix  string // the suffix of the database names
-	running map[string]*running
+	opts              Options
+	sharedPostgres    *postgres.Cluster
+	dedicatedPostgres *postgres.Cluster // the Postgres cluster of the region Options.OwnPostgresRegion
+	dir               string
+	databasePrefix    string
+	databaseSuffix    string // the suffix of the database names
+	runningRegions    map[string]*runningRegion
 
-	restored sync.Map // the names of regions whose database was restored
+	restoredRegions sync.Map // the names of regions whose database was restored
 }
 
-type running struct {
-	stop    context.CancelFunc
-	done    chan error
-	changes chan *topology.Topology
+type runningRegion struct {
+	stop            context.CancelFunc
+	done            chan error
+	topologyReloads chan *topology.Topology
 }
 
 // New starts a world, and waits until every region is ready.
@@ -66,7 +66,7 @@ func New(t testing.TB, opts Options) *World {
 		opts.Regions = []string{"us", "eu", "ap"}
 	}
 	opts.RTT = cmp.Or(opts.RTT, 20*time.Millisecond)
-	w := &World{opts: opts, dir: t.TempDir(), id: "world_" + strings.ToLower(rand.Text()), running: map[string]*running{}}
+	w := &World{opts: opts, dir: t.TempDir(), databasePrefix: "world_" + strings.ToLower(rand.Text()), runningRegions: map[string]*runningRegion{}}
 	w.createDatabases(t)
 	server, err := linktest.Serve(t.Context(), w.newTopology(t))
 	if err != nil {
@@ -75,7 +75,7 @@ func New(t testing.TB, opts Options) *World {
 	w.Topology = server.Topology()
 	w.Links = links.Open(w.Topology)
 	t.Cleanup(func() {
-		for name := range w.running {
+		for name := range w.runningRegions {
 			w.Stop(t, name)
 		}
 		if err := server.Close(); err != nil {
@@ -94,7 +94,7 @@ func (w *World) newTopology(t testing.TB) *topology.Topology {
 	topo := porttest.Topology(t, w.opts.RTT, w.opts.Regions...)
 	topo.Relay = topology.Relay{Enabled: w.opts.RelayAfter > 0, AfterUnreachableFor: w.opts.RelayAfter}
 	topo.Pins = w.opts.Pins
-	name := w.opts.Clustered
+	name := w.opts.NATSClusterRegion
 	if name == "" {
 		return topo
 	}
@@ -105,7 +105,7 @@ func (w *World) newTopology(t testing.TB) *topology.Topology {
 	}
 	i := slices.Index(w.opts.Regions, name)
 	topo.Regions[i].NATS, topo.Regions[i].NATSMonitor = "", ""
-	topo.NATS = topology.NATSClusters{URL: map[string]string{name: w.NATS.URL()}, NamePrefix: w.opts.Name}
+	topo.NATS = topology.NATSClusters{URL: map[string]string{name: w.NATS.URL()}, NamePrefix: w.opts.NATSWorldName}
 	for _, l := range topo.AllLinks() {
 		if topo.Links.Listeners[l.Name()] == "" {
 			topo.Links.Listeners[l.Name()] = porttest.Address(t)
@@ -120,8 +120,8 @@ func (w *World) Config(name string) node.Config {
 		Region: name, Topology: w.Topology, DSN: w.DSN(name), StoreDir: w.dir + "/" + name,
 		Logger: slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError})).With("region", name),
 	}
-	if w.opts.Change != nil {
-		w.opts.Change(&c)
+	if w.opts.AdjustConfig != nil {
+		w.opts.AdjustConfig(&c)
 	}
 	return c
 }
@@ -130,8 +130,8 @@ func (w *World) Config(name string) node.Config {
 func (w *World) StartAll(t testing.TB) {
 	t.Helper()
 	for _, name := range w.opts.Regions {
-		if w.running[name] == nil {
-			w.Launch(t, name)
+		if w.runningRegions[name] == nil {
+			w.StartWithoutWaiting(t, name)
 		}
 	}
 	for _, name := range w.opts.Regions {
@@ -141,12 +141,12 @@ func (w *World) StartAll(t testing.TB) {
 
 func (w *World) Start(t testing.TB, name string) {
 	t.Helper()
-	w.Launch(t, name)
+	w.StartWithoutWaiting(t, name)
 	w.WaitReady(t, name)
 }
 
-// Launch starts a region without waiting for it.
-func (w *World) Launch(t testing.TB, name string) {
+// StartWithoutWaiting starts a region without waiting for it.
+func (w *World) StartWithoutWaiting(t testing.TB, name string) {
 	t.Helper()
 	c := w.Config(name)
 	changes := make(chan *topology.Topology)
@@ -156,37 +156,37 @@ func (w *World) Launch(t testing.TB, name string) {
 		t.Fatalf("start %s: %v", name, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	r := &running{stop: cancel, done: make(chan error, 1), changes: changes}
+	r := &runningRegion{stop: cancel, done: make(chan error, 1), topologyReloads: changes}
 	go func() { r.done <- n.Run(ctx) }()
-	w.running[name] = r
+	w.runningRegions[name] = r
 }
 
 // Stop stops a region and waits until it has exited.
 func (w *World) Stop(t testing.TB, name string) {
 	t.Helper()
-	r := w.running[name]
+	r := w.runningRegions[name]
 	if r == nil {
 		t.Fatalf("stop %s: it does not run", name)
 	}
 	r.stop()
-	w.WaitEnded(t, name)
+	w.WaitExited(t, name)
 }
 
 // ReloadTopology makes a running region reload its configuration, as if topology.yaml had changed to topo.
-func (w *World) Change(t testing.TB, name string, topo *topology.Topology) {
+func (w *World) ReloadTopology(t testing.TB, name string, topo *topology.Topology) {
 	t.Helper()
 	select {
-	case w.running[name].changes <- topo:
+	case w.runningRegions[name].topologyReloads <- topo:
 	case <-time.After(Timeout):
 		t.Fatalf("%s has not applied the changed topology.yaml", name)
 	}
 }
 
-// WaitEnded waits until a region has exited.
-func (w *World) WaitEnded(t testing.TB, name string) {
+// WaitExited waits until a region has exited.
+func (w *World) WaitExited(t testing.TB, name string) {
 	t.Helper()
-	r := w.running[name]
-	delete(w.running, name)
+	r := w.runningRegions[name]
+	delete(w.runningRegions, name)
 	select {
 	case err := <-r.done:
 		if err != nil {
@@ -197,4 +197,4 @@ func (w *World) WaitEnded(t testing.TB, name string) {
 	}
 }
 
-func (w *World) Names() []string { return w.opts.Regions }
+func (w *World) RegionNames() []string { return w.opts.Regions }

@@ -100,8 +100,8 @@ func (p *inPostgres) start() (node.Store, func()) {
 	must(p.t, err)
 	p.t.Cleanup(s.Close)
 	return writer.Postgres{Store: s}, func() {
-		wire.Limit(0, 0)
-		wire.Cut()
+		wire.LimitBytes(0, 0)
+		wire.CutConnections()
 	}
 }
 
