@@ -31,7 +31,7 @@ func returns() []*FailbackResult {
 }
 
 func TestFailback_Claims(t *testing.T) {
-	reporttest.WantBroken(t, failbackRecord(returns(), 500))
+	reporttest.WantFailedClaims(t, failbackRecord(returns(), 500))
 	const on, off = "readiness guard on: ", "readiness guard off: "
 	const left = "nothing acknowledged is lost, doubled or resurrected, in any region"
 	for _, test := range []struct {
@@ -50,14 +50,14 @@ func TestFailback_Claims(t *testing.T) {
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
-		reporttest.WantBroken(t, failbackRecord(found, 500), test.want...)
+		reporttest.WantFailedClaims(t, failbackRecord(found, 500), test.want...)
 	}
 }
 
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 	nothing := &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}
-	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
+	reporttest.WantAllClaimsFailed(t, failbackRecord([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
 }
 
 // Only what the region itself serves may be stale: less than was there when it was started, by

@@ -23,7 +23,7 @@ func losses() *LossResult {
 }
 
 func TestLoss_Claims(t *testing.T) {
-	reporttest.WantBroken(t, lossRecord([]*LossResult{losses()}))
+	reporttest.WantFailedClaims(t, lossRecord([]*LossResult{losses()}))
 	const planted = "destroyed: what there is not is missed: a write of each class, and an increment"
 	const entries, madeUp = "destroyed: no entry is missing that a survivor had stored", "destroyed: an entry that there is not is missed, and so is another content of one"
 	for _, test := range []struct {
@@ -46,13 +46,13 @@ func TestLoss_Claims(t *testing.T) {
 	} {
 		f := losses()
 		test.spoil(f)
-		reporttest.WantBroken(t, lossRecord([]*LossResult{f}), test.want...)
+		reporttest.WantFailedClaims(t, lossRecord([]*LossResult{f}), test.want...)
 	}
 }
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: faultDestroyed, HistoryCheck: &experiment.CheckResult{SelfTestFailure: "?"}}}))
+	reporttest.WantAllClaimsFailed(t, lossRecord([]*LossResult{{Fault: faultDestroyed, HistoryCheck: &experiment.CheckResult{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.

@@ -108,7 +108,7 @@ func flawless() *catchUpResults {
 }
 
 func TestClaims(t *testing.T) {
-	reporttest.WantBroken(t, flawless().buildRecord())
+	reporttest.WantFailedClaims(t, flawless().buildRecord())
 	for want, spoil := range map[string]func(*catchUpResults){
 		"every write is acknowledged":                                        func(f *catchUpResults) { f.Rounds[0].LoadStats.Errors = map[string]uint64{"status": 1} },
 		"98 % of 3000 writes/s are acknowledged in every round":              func(f *catchUpResults) { f.Rounds[2].LoadStats.Writes = 293_000 },
@@ -117,7 +117,7 @@ func TestClaims(t *testing.T) {
 	} {
 		f := flawless()
 		spoil(f)
-		reporttest.WantBroken(t, f.buildRecord(), want)
+		reporttest.WantFailedClaims(t, f.buildRecord(), want)
 	}
 }
 

@@ -27,7 +27,7 @@ func sound() *Results {
 }
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.WantBroken(t, sound().buildRecord())
+	reporttest.WantFailedClaims(t, sound().buildRecord())
 	const (
 		local   = "from us: a profile write completes within 15 ms (p99)"
 		forward = "from us: a handle of eu takes at least the 80ms round trip"
@@ -49,12 +49,12 @@ func TestRecord_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.WantBroken(t, f.buildRecord(), test.want)
+		reporttest.WantFailedClaims(t, f.buildRecord(), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := &Results{Stats: []Stats{{WriteKind: WriteKind{ClientRegion: "us"}}, {WriteKind: WriteKind{"us", "eu"}, RTT: 80 * milli}}}
-	reporttest.WantAllBroken(t, nothing.buildRecord())
+	reporttest.WantAllClaimsFailed(t, nothing.buildRecord())
 }

@@ -37,7 +37,7 @@ func TestRecord_Claims(t *testing.T) {
 		spoil(changing, still)
 		return buildRecord([]*Round{changing, still}, 200, report.Network{})
 	}
-	reporttest.WantBroken(t, of(func(_, _ *Round) {}))
+	reporttest.WantFailedClaims(t, of(func(_, _ *Round) {}))
 	const noViolation = "the client history has no violation"
 	const slow = "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change"
 	for _, test := range []struct {
@@ -55,7 +55,7 @@ func TestRecord_Claims(t *testing.T) {
 		{func(c, _ *Round) { c.Stages[1].FailedWrites = 1 }, []string{"every local write is acknowledged"}},
 		{func(c, _ *Round) { c.Stages[1].LongestHandleOutage = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
-		reporttest.WantBroken(t, of(test.spoil), test.want...)
+		reporttest.WantFailedClaims(t, of(test.spoil), test.want...)
 	}
 }
 
@@ -64,5 +64,5 @@ func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
 		return &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
-	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
+	reporttest.WantAllClaimsFailed(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

@@ -21,7 +21,7 @@ func sound() *experimentResults {
 const exactlyOnce = "with atomic batches each order counts exactly once, in every region"
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.WantBroken(t, sound().buildRecord(10*time.Millisecond))
+	reporttest.WantFailedClaims(t, sound().buildRecord(10*time.Millisecond))
 	const sizes = "4 lines: an atomic batch without names costs what a plain one does"
 	for _, test := range []struct {
 		want  string
@@ -38,7 +38,7 @@ func TestRecord_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.WantBroken(t, f.buildRecord(10*time.Millisecond), test.want)
+		reporttest.WantFailedClaims(t, f.buildRecord(10*time.Millisecond), test.want)
 	}
 }
 
@@ -56,6 +56,6 @@ func TestTally_FindsEachWrongOrder(t *testing.T) {
 	} {
 		f := sound()
 		f.WithAtomicBatches.CountsByRegion[1].add(order{confirmed: true}, r)
-		reporttest.WantBroken(t, f.buildRecord(10*time.Millisecond), exactlyOnce)
+		reporttest.WantFailedClaims(t, f.buildRecord(10*time.Millisecond), exactlyOnce)
 	}
 }

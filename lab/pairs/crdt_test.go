@@ -30,7 +30,7 @@ func kept() *ConflictResults {
 }
 
 func TestCRDT_Claims(t *testing.T) {
-	reporttest.WantBroken(t, crdtRecord(kept()))
+	reporttest.WantFailedClaims(t, crdtRecord(kept()))
 	for want, spoil := range map[string]func(*ConflictResults){
 		"profile: all regions agree on every pair, and show nothing twice": func(f *ConflictResults) { f.ByClass[0].FailedVerdicts = make([]conflict.PairVerdict, 1) },
 		"profile: nearly every pair was a conflict, and lost one write": func(f *ConflictResults) {
@@ -46,7 +46,7 @@ func TestCRDT_Claims(t *testing.T) {
 	} {
 		f := kept()
 		spoil(f)
-		reporttest.WantBroken(t, crdtRecord(f), want)
+		reporttest.WantFailedClaims(t, crdtRecord(f), want)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestLWW_SoundScenesHold(t *testing.T) {
 	for _, s := range scenarios() {
 		all = append(all, sound(s))
 	}
-	reporttest.WantBroken(t, lwwRecord(all))
+	reporttest.WantFailedClaims(t, lwwRecord(all))
 }
 
 func TestLWW_Claims(t *testing.T) {
@@ -57,7 +57,7 @@ func TestLWW_Claims(t *testing.T) {
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.ByClass[0])
-		reporttest.WantBroken(t, lwwRecord([]Scenario{s}), test.scene.Name+": "+test.want)
+		reporttest.WantFailedClaims(t, lwwRecord([]Scenario{s}), test.scene.Name+": "+test.want)
 	}
 }
 
@@ -65,7 +65,7 @@ func TestLWW_Claims(t *testing.T) {
 func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 	s := sound(scenarios()[0])
 	s.ByClass[0].UnknownOutcomeWrites, s.ByClass[0].PairsWithLostWrite = 1, 99
-	reporttest.WantBroken(t, lwwRecord([]Scenario{s}))
+	reporttest.WantFailedClaims(t, lwwRecord([]Scenario{s}))
 }
 
 // nothing is a finding of what was not measured.
@@ -80,10 +80,10 @@ func nothing(classes ...workload.DataClass) *ConflictResults {
 func TestRecords_OfNothingHoldNothing(t *testing.T) {
 	for _, s := range scenarios() {
 		s.ConflictResults = nothing(workload.Profile)
-		reporttest.WantAllBroken(t, lwwRecord([]Scenario{s}))
+		reporttest.WantAllClaimsFailed(t, lwwRecord([]Scenario{s}))
 	}
-	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.MergeableClasses()...)))
+	reporttest.WantAllClaimsFailed(t, crdtRecord(nothing(workload.MergeableClasses()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{RelayEnabled: relay, ConflictResults: nothing(workload.MergeableClasses()...)}}, silence))
+		reporttest.WantAllClaimsFailed(t, partitionRecord([]*PartitionResult{{RelayEnabled: relay, ConflictResults: nothing(workload.MergeableClasses()...)}}, silence))
 	}
 }

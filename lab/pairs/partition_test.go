@@ -28,7 +28,7 @@ func cut(relay bool) *PartitionResult {
 func one(f *PartitionResult) *report.Record { return partitionRecord([]*PartitionResult{f}, silence) }
 
 func TestPartition_Claims(t *testing.T) {
-	reporttest.WantBroken(t, partitionRecord([]*PartitionResult{cut(false), cut(true)}, silence))
+	reporttest.WantFailedClaims(t, partitionRecord([]*PartitionResult{cut(false), cut(true)}, silence))
 	for _, test := range []struct {
 		relay bool
 		want  string
@@ -48,7 +48,7 @@ func TestPartition_Claims(t *testing.T) {
 	} {
 		f := cut(test.relay)
 		test.spoil(f)
-		reporttest.WantBroken(t, one(f), test.want)
+		reporttest.WantFailedClaims(t, one(f), test.want)
 	}
 }
 

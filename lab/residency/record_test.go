@@ -43,10 +43,10 @@ func TestRecord_Claims(t *testing.T) {
 		f, sent, found := sound()
 		test.spoil(f, found)
 		f.tallyMarkers(sent, found)
-		reporttest.WantBroken(t, buildRecord(f), test.want...)
+		reporttest.WantFailedClaims(t, buildRecord(f), test.want...)
 	}
 }
 
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, buildRecord(&Results{StateDifference: "?"}))
+	reporttest.WantAllClaimsFailed(t, buildRecord(&Results{StateDifference: "?"}))
 }

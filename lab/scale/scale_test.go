@@ -86,10 +86,10 @@ func TestRecord(t *testing.T) {
 		{ParameterValue: 1000, PreloadedRows: 1000, PeakRateTrials: []*load.Trial{trial(800)}, SteadyRateTrials: []*load.Trial{trial(100)}},
 	}
 	r := buildRecord(parameterSweep{name: "rows"}, points, 100)
-	reporttest.WantBroken(t, r)
+	reporttest.WantFailedClaims(t, r)
 	if r.AcknowledgedWrites != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
 		t.Errorf("got %s, %d writes and %+v", r.Name, r.AcknowledgedWrites, r.Charts[0].Curves[0])
 	}
 	points[1].SteadyRateTrials[0].Failed, points[0].StateDifference = 1, "they differ"
-	reporttest.WantBroken(t, buildRecord(parameterSweep{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
+	reporttest.WantFailedClaims(t, buildRecord(parameterSweep{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
 }

@@ -45,9 +45,9 @@ func TestCausal_Claims(t *testing.T) {
 		found := flawless()
 		spoil(found[0], found[1])
 		if want == "" {
-			reporttest.WantBroken(t, causalRecord(found))
+			reporttest.WantFailedClaims(t, causalRecord(found))
 		} else {
-			reporttest.WantBroken(t, causalRecord(found), want)
+			reporttest.WantFailedClaims(t, causalRecord(found), want)
 		}
 	}
 }
@@ -55,7 +55,7 @@ func TestCausal_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestCausal_Claims_OfNothingAreBroken(t *testing.T) {
 	on, off := &CausalityResults{CausalWaitEnabled: true, StateDifference: "?"}, &CausalityResults{StateDifference: "?"}
-	reporttest.WantAllBroken(t, causalRecord([]*CausalityResults{on, off}))
+	reporttest.WantAllClaimsFailed(t, causalRecord([]*CausalityResults{on, off}))
 }
 
 func TestCausal_SumsUpByClasses(t *testing.T) {

@@ -16,7 +16,7 @@ func sound() []*ReadStats {
 }
 
 func TestRYW_Claims(t *testing.T) {
-	reporttest.WantBroken(t, rywRecord(sound()))
+	reporttest.WantFailedClaims(t, rywRecord(sound()))
 	const (
 		pinned  = "a client that uses one region always reads its own writes"
 		hopping = "a client that switches regions gets stale reads in every class"
@@ -39,12 +39,12 @@ func TestRYW_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f[test.mode])
-		reporttest.WantBroken(t, rywRecord(f), test.want)
+		reporttest.WantFailedClaims(t, rywRecord(f), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRYW_OfNothingHoldsNothing(t *testing.T) {
 	nothing := []*ReadStats{{Mode: SameRegion}, {Mode: OtherRegion}, {Mode: OtherRegionWithVector}}
-	reporttest.WantAllBroken(t, rywRecord(nothing))
+	reporttest.WantAllClaimsFailed(t, rywRecord(nothing))
 }

@@ -31,8 +31,8 @@ func flawless() *load.Trial {
 func recordOf(t *load.Trial) *report.Record { return buildRecord(t, 300e6, "") }
 
 func TestClaims(t *testing.T) {
-	reporttest.WantBroken(t, recordOf(flawless()))
-	reporttest.WantBroken(t, buildRecord(flawless(), 300e6, "they differ"), "all regions converge")
+	reporttest.WantFailedClaims(t, recordOf(flawless()))
+	reporttest.WantFailedClaims(t, buildRecord(flawless(), 300e6, "they differ"), "all regions converge")
 	for want, spoil := range map[string]func(*load.Trial){
 		"every write is acknowledged":                                 func(t *load.Trial) { t.Failed = 1 },
 		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.AchievedRate = 7800 },
@@ -44,13 +44,13 @@ func TestClaims(t *testing.T) {
 	} {
 		found := flawless()
 		spoil(found)
-		reporttest.WantBroken(t, recordOf(found), want)
+		reporttest.WantFailedClaims(t, recordOf(found), want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestClaims_OfNothingAreBroken(t *testing.T) {
-	reporttest.WantAllBroken(t, buildRecord(&load.Trial{
+	reporttest.WantAllClaimsFailed(t, buildRecord(&load.Trial{
 		Load: flawless().Load, DrainTime: -1, Processes: []load.ProcessUsage{{Name: "region-us"}},
 	}, 300e6, "they were not compared"))
 }

@@ -9,7 +9,7 @@ import (
 
 // WantFailedClaims fails the test unless the failed claims (assertions) of the experiment's report are exactly want, in
 // order.
-func WantBroken(t testing.TB, r *report.Record, want ...string) {
+func WantFailedClaims(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
 	for _, c := range r.FailedAssertions() {
@@ -22,7 +22,7 @@ func WantBroken(t testing.TB, r *report.Record, want ...string) {
 
 // WantAllClaimsFailed fails the test if any claim (assertion) of the experiment's report holds. Use it to check that no
 // claim passes without measurements.
-func WantAllBroken(t testing.TB, r *report.Record) {
+func WantAllClaimsFailed(t testing.TB, r *report.Record) {
 	t.Helper()
 	for _, c := range r.Assertions {
 		if c.Passed {
