@@ -49,8 +49,8 @@ func TestLag_RemainsSmallInACutWithRelay(t *testing.T) {
 }
 
 func TestLag_FiresTheAlertInACutWithoutRelay(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu", "ap")
-	stacktest.Change(t, root, func(top *topology.Topology) { top.Relay.Enabled = false })
+	root := stacktest.RootDirWithPrograms(t, "us", "eu", "ap")
+	stacktest.EditTopology(t, root, func(top *topology.Topology) { top.Relay.Enabled = false })
 	w := liveIn(t, root)
 	s := watch(t, w)
 	shown := w.cutUnderLoad(t, func() { s.lasts(t, `ALERTS{alertname="PangeaBehind",alertstate="firing",region="eu",origin="us"}`) })

@@ -27,7 +27,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	defer stacktest.Close()
+	defer stacktest.RemovePrograms()
 	m.Run()
 }
 

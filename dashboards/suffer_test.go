@@ -30,7 +30,7 @@ type world struct {
 // live starts it; it ends with the test.
 func live(t *testing.T) *world {
 	t.Helper()
-	return liveIn(t, stacktest.BuiltRoot(t, "us", "eu", "ap"))
+	return liveIn(t, stacktest.RootDirWithPrograms(t, "us", "eu", "ap"))
 }
 
 func liveIn(t *testing.T, root string) *world {

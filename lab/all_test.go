@@ -22,7 +22,7 @@ import (
 // run. The ledger has their figures.
 func TestAll_GoesOn(t *testing.T) {
 	t.Parallel()
-	root := stacktest.BuiltRoot(t, "us", "ap") // lww writes to eu
+	root := stacktest.RootDirWithPrograms(t, "us", "ap") // lww writes to eu
 	checkout(t, root)
 	t.Cleanup(func() {
 		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
@@ -89,7 +89,7 @@ func TestAll_ListsWhatIsThere(t *testing.T) {
 
 func checkoutRoot(t *testing.T) string {
 	t.Helper()
-	root := stacktest.Root(t, "us", "eu")
+	root := stacktest.RootDir(t, "us", "eu")
 	checkout(t, root)
 	return root
 }

@@ -74,7 +74,7 @@ func TestExperiments_MayBeRepeatedOnWhatRuns(t *testing.T) {
 // A region of a real stack is killed under load, and then destroyed, and the record says
 // what became of what it had promised (I14).
 func TestLoss_OneRoundOnARealStack(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu", "ap")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu", "ap")
 	t.Cleanup(func() {
 		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
 			t.Error(err)
@@ -116,7 +116,7 @@ func noneButOfSpeed(t *testing.T, r *report.Record) {
 // cleanRoot is a checkout with the programs, whose stack is deleted when the test ends.
 func cleanRoot(t *testing.T, regions ...string) string {
 	t.Helper()
-	root := stacktest.BuiltRoot(t, regions...)
+	root := stacktest.RootDirWithPrograms(t, regions...)
 	checkout(t, root)
 	t.Cleanup(func() {
 		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {

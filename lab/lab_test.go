@@ -14,7 +14,7 @@ import (
 )
 
 func TestExperiments_RefuseWhatCannotBeRecorded(t *testing.T) {
-	root := stacktest.Root(t, "us", "eu")
+	root := stacktest.RootDir(t, "us", "eu")
 	if err := run(t.Context(), t.Output(), root, "soak", "-short"); err == nil || !strings.Contains(err.Error(), "the commit is unknown") {
 		t.Errorf("outside of a checkout: got %v", err)
 	}

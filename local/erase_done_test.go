@@ -20,7 +20,7 @@ import (
 
 // The program runs in a folder that has only topology.yaml, as on an operator's machine, and reads its list from standard input.
 func TestErase_WaitsUntilDone(t *testing.T) {
-	root, desk := stacktest.BuiltRoot(t, "us", "eu", "ap"), t.TempDir()
+	root, desk := stacktest.RootDirWithPrograms(t, "us", "eu", "ap"), t.TempDir()
 	topo := strings.Replace(read(t, root, "topology.yaml"), "idempotency: 24h0m0s", "idempotency: 5s\n  log_age: 5s", 1)
 	for _, dir := range []string{root, desk} {
 		if err := os.WriteFile(filepath.Join(dir, "topology.yaml"), []byte(topo+"pins: {gdpr/: eu}\n"), 0o644); err != nil {

@@ -21,7 +21,7 @@ func refused(t *testing.T, ctx context.Context, out io.Writer, root, want string
 
 // No region runs: a command that sent anything would fail otherwise.
 func TestErase_RefusesWhatCannotBeMeant(t *testing.T) {
-	root := stacktest.Root(t, "us")
+	root := stacktest.RootDir(t, "us")
 	for _, c := range [][]string{
 		{"name what to erase"},
 		{"name what to erase", "--wait"},

@@ -17,7 +17,7 @@ import (
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
-		goleak.Cleanup(func(code int) { stacktest.Close(); os.Exit(code) }),
+		goleak.Cleanup(func(code int) { stacktest.RemovePrograms(); os.Exit(code) }),
 		goleak.IgnoreAnyFunction("os/exec.(*Cmd).Wait"))
 }
 
@@ -29,7 +29,7 @@ func run(ctx context.Context, out io.Writer, root string, args ...string) error 
 
 // startWorld runs `pangea up` for the regions us and eu, and removes them at the end of the test.
 func startWorld(t *testing.T, out io.Writer) (string, *stack.Stack) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	t.Cleanup(func() {
 		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
 			t.Error(err)

@@ -50,8 +50,8 @@ func TestPsql_IsReadOnlyForAPerson(t *testing.T) {
 		keywords + " options='-c work_mem=5MB'": "on|5MB",
 		keywords + " options=-cwork_mem=5MB":    "on|5MB",
 	} {
-		external := stacktest.Root(t, "us")
-		stacktest.Change(t, external, func(topo *topology.Topology) { topo.Regions[0].Postgres = dsn })
+		external := stacktest.RootDir(t, "us")
+		stacktest.EditTopology(t, external, func(topo *topology.Topology) { topo.Regions[0].Postgres = dsn })
 		inTerminal(external, `exec "$0" psql us -wAtc "select current_setting('transaction_read_only'), current_setting('work_mem')"`, "", want)
 	}
 }

@@ -47,8 +47,8 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 	}
 
 	// A folder such as /etc/pangea has only the topology, and no pid files.
-	services := stacktest.Root(t, "us", "eu")
-	stacktest.Change(t, services, func(topo *topology.Topology) {
+	services := stacktest.RootDir(t, "us", "eu")
+	stacktest.EditTopology(t, services, func(topo *topology.Topology) {
 		for i, r := range s.Topology().Regions {
 			r.Postgres = r.DSN()
 			topo.Regions[i] = r

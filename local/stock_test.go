@@ -15,7 +15,7 @@ import (
 
 // No region runs.
 func TestStock_RefusesWhatCannotBeMeant(t *testing.T) {
-	root := stacktest.Root(t, "us")
+	root := stacktest.RootDir(t, "us")
 	for words, want := range map[string]string{
 		"release":                    "name a key, and how many",
 		"release lamp":               "name a key, and how many",

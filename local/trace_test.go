@@ -33,7 +33,7 @@ func logs(t *testing.T, root string, args ...string) string {
 }
 
 func TestLogs_ShowsATraceOfFilesOrOfTheStack(t *testing.T) {
-	empty, root := t.TempDir(), stacktest.Root(t, "us", "eu")
+	empty, root := t.TempDir(), stacktest.RootDir(t, "us", "eu")
 	s, err := stack.Open(root)
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ import (
 // A world of two gets a third region, and the three agree on who owns handles. One that is removed leaves
 // its writes to the others, and may come back. When two of three are lost, the last one goes on by a person's word.
 func TestWorld_MembersComeAndGo(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	file := filepath.Join(root, "topology.yaml")
 	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nports: 1300\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -143,7 +143,7 @@ func counterOf(t *testing.T, router string) (by, bodyText string) {
 
 // Of two regions one is lost. The other owns its handles too, by the vote of the witness. Then the world gets TLS.
 func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	file := filepath.Join(root, "topology.yaml")
 	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nwitness: {}\nports: 1500\n"), 0o644); err != nil {
 		t.Fatal(err)

@@ -20,7 +20,7 @@ func FuzzScenario(f *testing.F) {
 	f.Add("# Title\nat 0s partition 'us>eu' -mode blackhole\nat 1s latency us eu 1s -jitter 5ms\nat 1m bandwidth us 2MB/s\nat 1m heal\n", "counter=5,text=1")
 	f.Add("load -rate 5\nat 1s skew eu -200ms\nat 2s stall us -mode slow\nat 3s await us ready -within 1s\nat 4s start -now region-us\n", "")
 	f.Add("at 0s kill postgres-us\nat 0s save eu\nat 0s restore -machine eu\nat 0s harm us -mode cut\nat 0s swap eu old\nat 0s latency reset", "handle=0")
-	s, err := stack.Open(stacktest.Root(f, "us", "eu"))
+	s, err := stack.Open(stacktest.RootDir(f, "us", "eu"))
 	if err != nil {
 		f.Fatal(err)
 	}

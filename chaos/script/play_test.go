@@ -16,7 +16,7 @@ import (
 )
 
 func TestPlay_OnARealStack(t *testing.T) {
-	w, s := open(t, stacktest.BuiltRoot(t, "us", "eu", "ap"))
+	w, s := open(t, stacktest.RootDirWithPrograms(t, "us", "eu", "ap"))
 	t.Cleanup(func() {
 		if err := s.Clean(context.Background(), func(string, string) {}); err != nil {
 			t.Error(err)

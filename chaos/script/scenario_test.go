@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
-		stacktest.Close()
+		stacktest.RemovePrograms()
 		os.Exit(code)
 	}))
 }

@@ -9,6 +9,6 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }

@@ -136,7 +136,7 @@ func increment(t *testing.T, s *stack.Stack, key string) {
 
 func start(t *testing.T) *stack.Stack {
 	t.Helper()
-	s, err := stack.Open(stacktest.BuiltRoot(t, "us", "eu", "ap"))
+	s, err := stack.Open(stacktest.RootDirWithPrograms(t, "us", "eu", "ap"))
 	if err != nil {
 		t.Fatal(err)
 	}

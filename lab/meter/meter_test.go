@@ -19,7 +19,7 @@ import (
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, goleak.Cleanup(func(code int) {
-		stacktest.Close()
+		stacktest.RemovePrograms()
 		os.Exit(code)
 	}))
 }
@@ -55,7 +55,7 @@ func TestMeter_ReportsWhatARunCost(t *testing.T) {
 
 func start(t *testing.T) *stack.Stack {
 	t.Helper()
-	s, err := stack.Open(stacktest.BuiltRoot(t, "us", "eu"))
+	s, err := stack.Open(stacktest.RootDirWithPrograms(t, "us", "eu"))
 	if err != nil {
 		t.Fatal(err)
 	}

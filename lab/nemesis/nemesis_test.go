@@ -20,7 +20,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
@@ -35,7 +35,7 @@ func runCommand(ctx context.Context, out io.Writer, root string, args ...string)
 func TestNemesis_FindsNothing(t *testing.T) {
 	t.Parallel()
 	for seed, names := range map[string][]string{"1798273828101": {"us", "eu", "ap"}, "1798273943774": {"us", "eu", region.Witness}} {
-		root := stacktest.BuiltRoot(t, names...)
+		root := stacktest.RootDirWithPrograms(t, names...)
 		var out strings.Builder
 		if err := runCommand(t.Context(), io.MultiWriter(&out, t.Output()), root, "-seed", seed, "-duration", "5s", "-shrink", "1s"); err != nil {
 			t.Fatalf("%v; play it again with `pangea nemesis -seed`, and the seed above, in a world of %v", err, names)
@@ -53,7 +53,7 @@ func TestNemesis_FindsNothing(t *testing.T) {
 // leaves what can be played again.
 func TestNemesis_FindsAndLeavesWhatIsBroken(t *testing.T) {
 	t.Parallel()
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	plan := filepath.Join(root, "plan.txt")
 	if err := os.WriteFile(plan, []byte("load -rate 100 -mix counter=1\nat 1s partition us eu\nat 6s heal us eu\n"), 0o600); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 // Whatever the generator makes is a scenario, and reads back as the same plan.
 func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 	var worlds []*stack.Stack
-	for _, root := range []string{stacktest.Root(t, "us", "eu", "ap"), stacktest.Root(t, "us", "eu", region.Witness)} {
+	for _, root := range []string{stacktest.RootDir(t, "us", "eu", "ap"), stacktest.RootDir(t, "us", "eu", region.Witness)} {
 		s, err := stack.Open(root)
 		if err != nil {
 			t.Fatal(err)
@@ -53,7 +53,7 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 
 // A file may change regions only, and says what is wrong with such a line.
 func TestParse_OfChangedRegions(t *testing.T) {
-	s, err := stack.Open(stacktest.Root(t, "us", "eu", "ap"))
+	s, err := stack.Open(stacktest.RootDir(t, "us", "eu", "ap"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
@@ -30,7 +30,7 @@ var names = []string{"us", "eu", "ap"}
 
 // pgbench writes what the nodes replicate, and a key that does not arrive is counted.
 func TestMesh_ReplicatesAndCounts(t *testing.T) {
-	root := stacktest.BuiltRoot(t, names...)
+	root := stacktest.RootDirWithPrograms(t, names...)
 	world, err := topology.Load(filepath.Join(root, "topology.yaml"))
 	if err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func differing(t *testing.T, m *mesh) int {
 // Both systems, for real, one after the other: each is loaded, watched, drained and compared, and
 // nothing of Pangea's differs (I7).
 func TestExperiment_ComparesBothSystems(t *testing.T) {
-	root := stacktest.BuiltRoot(t, names...)
+	root := stacktest.RootDirWithPrograms(t, names...)
 	for _, args := range []string{"init -q", "-c user.name=test -c user.email=test@example.com commit -q --allow-empty -m empty"} {
 		if out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", root}, strings.Fields(args)...)...).CombinedOutput(); err != nil {
 			t.Fatalf("git %s: %v: %s", args, err, out)

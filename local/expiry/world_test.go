@@ -25,7 +25,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
@@ -41,9 +41,9 @@ type world struct {
 func start(t *testing.T) *world {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	t.Cleanup(stop)
-	w := &world{t: t, ctx: ctx, root: stacktest.BuiltRoot(t, "us", "eu", "ap")}
+	w := &world{t: t, ctx: ctx, root: stacktest.RootDirWithPrograms(t, "us", "eu", "ap")}
 	w.client = &http.Client{Timeout: time.Minute, Transport: &http.Transport{MaxIdleConnsPerHost: 500}}
-	stacktest.Change(t, w.root, func(top *topology.Topology) {
+	stacktest.EditTopology(t, w.root, func(top *topology.Topology) {
 		top.RTT = map[string]time.Duration{"us-eu": 80 * time.Millisecond, "us-ap": 120 * time.Millisecond, "eu-ap": 150 * time.Millisecond}
 	})
 	var err error

@@ -34,7 +34,7 @@ type world struct {
 }
 
 func start(t *testing.T, secure bool) *world {
-	w := &world{root: stacktest.BuiltRoot(t, "us", "eu"), opens: make(chan struct{}, usualConns)}
+	w := &world{root: stacktest.RootDirWithPrograms(t, "us", "eu"), opens: make(chan struct{}, usualConns)}
 	if secure {
 		must(t, stack.EnableTLS(w.root))
 	}
@@ -60,7 +60,7 @@ func (w *world) endWithTheTest(t *testing.T) {
 	context.AfterFunc(ctx, func() {
 		err := w.Clean(context.Background(), func(string, string) {})
 		if stop(); t.Context().Err() == nil {
-			stacktest.Close()
+			stacktest.RemovePrograms()
 			os.Exit(1)
 		}
 		cleaned <- err

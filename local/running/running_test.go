@@ -11,14 +11,14 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
 // TestParts_AreTheLocalOnes: dead where nothing runs, and alive as soon as one of them is. The
 // containers are found in compose/test.
 func TestParts_AreTheLocalOnes(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	local, err := stack.Open(root)
 	if err != nil {
 		t.Fatal(err)

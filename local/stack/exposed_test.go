@@ -14,7 +14,7 @@ import (
 // A new world that other machines reach needs TLS or insecure: true. One that was founded goes on without, unless it had TLS.
 // The address is that of the router, which is not started, and which nobody dials.
 func TestAnExposedWorldSaysSo(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us")
+	root := stacktest.RootDirWithPrograms(t, "us")
 	file, s := filepath.Join(root, "topology.yaml"), openStack(t, root)
 	local, err := os.ReadFile(file)
 	if err := errors.Join(err, s.Start(t.Context(), "postgres-us")); err != nil {

@@ -19,7 +19,7 @@ func TestUpInAnyFolder(t *testing.T) {
 	t.Setenv("PGSERVICE", "shop")
 	t.Setenv("PGOPTIONS", "-c search_path=app")
 	defer syscall.Umask(syscall.Umask(0o077))
-	root := stacktest.BuiltRoot(t, "us")
+	root := stacktest.RootDirWithPrograms(t, "us")
 	first, second := filepath.Join(filepath.Dir(root), "my shop, new"), filepath.Join(filepath.Dir(root), "renamed")
 	if err := os.Rename(root, first); err != nil {
 		t.Fatal(err)

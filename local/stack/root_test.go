@@ -12,13 +12,13 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
-func newRoot(t *testing.T) string { return stacktest.Root(t, "us", "eu") }
+func newRoot(t *testing.T) string { return stacktest.RootDir(t, "us", "eu") }
 
-func newBuiltRoot(t *testing.T) string { return stacktest.BuiltRoot(t, "us", "eu") }
+func newBuiltRoot(t *testing.T) string { return stacktest.RootDirWithPrograms(t, "us", "eu") }
 
 func openStack(t *testing.T, root string) *stack.Stack {
 	t.Helper()

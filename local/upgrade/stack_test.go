@@ -32,7 +32,7 @@ func start(t *testing.T, ctx context.Context, from release) *world {
 	w := &world{ctx: ctx, begun: time.Now()}
 	w.say(t, "building %s, and this build", from.commit)
 	w.old = from.build(t, ctx)
-	w.root = stacktest.BuiltRoot(t, "us", "eu", "ap")
+	w.root = stacktest.RootDirWithPrograms(t, "us", "eu", "ap")
 	bin := w.bin()
 	var err error
 	if w.new, err = filepath.EvalSymlinks(bin); err != nil {

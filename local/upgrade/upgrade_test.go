@@ -26,7 +26,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 

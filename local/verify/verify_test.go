@@ -122,7 +122,7 @@ func wantAll(t *testing.T, text string, parts ...string) {
 // The worlds' Postgres ends with this process.
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, append(leaktest.KnownLeaks(),
-		goleak.Cleanup(func(code int) { stacktest.Close(); os.Exit(code) }),
+		goleak.Cleanup(func(code int) { stacktest.RemovePrograms(); os.Exit(code) }),
 		goleak.IgnoreAnyFunction("os/exec.(*Cmd).Wait"))...)
 }
 

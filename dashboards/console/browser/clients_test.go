@@ -27,7 +27,7 @@ var script string
 // served is a region whose API the pages of some sites may use.
 func served(t *testing.T, origins ...string) topology.Region {
 	t.Helper()
-	root := stacktest.BuiltRoot(t, "us")
+	root := stacktest.RootDirWithPrograms(t, "us")
 	file, err := os.OpenFile(filepath.Join(root, "topology.yaml"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		t.Fatal(err)

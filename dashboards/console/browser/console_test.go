@@ -33,7 +33,7 @@ func lag(from, to string) string {
 // us from eu with a click, sees the lag climb and writes missing, heals it with another, and sees both end.
 func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	root := apart(t)
-	stacktest.Change(t, root, func(top *topology.Topology) { top.Relay.Enabled = false })
+	stacktest.EditTopology(t, root, func(top *topology.Topology) { top.Relay.Enabled = false })
 	s := start(t, root)
 	defer load(t, s)()
 	p := open(t, "http://"+s.Topology().Regions[0].Router+"/console")
@@ -134,7 +134,7 @@ func TestConsole_KillsAndStartsARegion(t *testing.T) {
 
 // TestConsole_ReportsUnreachableRegions: first all regions, then the router itself.
 func TestConsole_ReportsUnreachableRegions(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
+	root := stacktest.RootDirWithPrograms(t, "us", "eu")
 	top, err := topology.Load(filepath.Join(root, "topology.yaml"))
 	if err != nil {
 		t.Fatal(err)

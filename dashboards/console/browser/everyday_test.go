@@ -15,7 +15,7 @@ import (
 
 // The URL has a password and a last slash, as a bookmark may.
 func TestConsole_WorksInEightTabs(t *testing.T) {
-	url := "http://name:password@" + start(t, stacktest.BuiltRoot(t, "us")).Topology().Regions[0].Router + "/console/"
+	url := "http://name:password@" + start(t, stacktest.RootDirWithPrograms(t, "us")).Topology().Regions[0].Router + "/console/"
 	first := open(t, url)
 	for range 7 {
 		ctx, cancel := chromedp.NewContext(first.ctx)
@@ -44,7 +44,7 @@ func TestConsole_ShowsTheProblemsOfARegion(t *testing.T) {
 }
 
 func TestRecords_KeepTheirExpiry(t *testing.T) {
-	p := open(t, "http://"+start(t, stacktest.BuiltRoot(t, "us")).Topology().Regions[0].Router+"/console")
+	p := open(t, "http://"+start(t, stacktest.RootDirWithPrograms(t, "us")).Topology().Regions[0].Router+"/console")
 	p.look(1440, 900, "light")
 	for _, c := range []struct{ class, op, members, input string }{
 		{"profile", "put", `value: 1`, "42"},

@@ -56,8 +56,8 @@ func TestFeed_ResumesInBrowsersOverTLS(t *testing.T) {
 			site := &feedSite{t: t}
 			server := httptest.NewServer(site)
 			t.Cleanup(server.Close)
-			root := stacktest.BuiltRoot(t, "us")
-			stacktest.Change(t, root, func(top *topology.Topology) { top.Origins = []string{server.URL} })
+			root := stacktest.RootDirWithPrograms(t, "us")
+			stacktest.EditTopology(t, root, func(top *topology.Topology) { top.Origins = []string{server.URL} })
 			if err := stack.EnableTLS(root); err != nil {
 				t.Fatal(err)
 			}

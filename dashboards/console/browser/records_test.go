@@ -57,7 +57,7 @@ func (p *page) scrollTo(selector string) {
 
 func TestRecords_AreEditedAndRestored(t *testing.T) {
 	root := apart(t)
-	stacktest.Change(t, root, func(top *topology.Topology) { top.Pins = region.Pins{"gdpr/": "eu"} })
+	stacktest.EditTopology(t, root, func(top *topology.Topology) { top.Pins = region.Pins{"gdpr/": "eu"} })
 	s := start(t, root)
 	router := "http://" + s.Topology().Regions[0].Router
 	p := open(t, router+"/console")

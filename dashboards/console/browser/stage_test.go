@@ -18,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) {
 	code := m.Run()
-	stacktest.Close()
+	stacktest.RemovePrograms()
 	os.Exit(code)
 }
 
@@ -32,8 +32,8 @@ func world(t *testing.T) *stack.Stack {
 func apart(t *testing.T) string {
 	t.Helper()
 	const ms = time.Millisecond
-	root := stacktest.BuiltRoot(t, "us", "eu", "ap")
-	stacktest.Change(t, root, func(top *topology.Topology) {
+	root := stacktest.RootDirWithPrograms(t, "us", "eu", "ap")
+	stacktest.EditTopology(t, root, func(top *topology.Topology) {
 		top.RTT, top.Jitter = map[string]time.Duration{"us-eu": 80 * ms, "us-ap": 150 * ms, "eu-ap": 120 * ms}, 10*ms
 	})
 	return root

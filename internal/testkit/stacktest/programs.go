@@ -11,13 +11,13 @@ import (
 )
 
 // RootDirWithPrograms is like RootDir, but the directory also contains the compiled programs.
-func BuiltRoot(t testing.TB, regions ...string) string {
+func RootDirWithPrograms(t testing.TB, regions ...string) string {
 	t.Helper()
-	dir, err := programs()
+	dir, err := buildProgramsOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
-	root := Root(t, regions...)
+	root := RootDir(t, regions...)
 	bin := filepath.Join(root, ".pangea", "bin")
 	if err := errors.Join(os.Remove(bin), os.Symlink(dir, bin)); err != nil {
 		t.Fatal(err)
@@ -25,9 +25,9 @@ func BuiltRoot(t testing.TB, regions ...string) string {
 	return root
 }
 
-// programs builds pangea, and a symlink for each service name, in a directory that Close removes.
-var programs = sync.OnceValues(func() (dir string, err error) {
-	built = true
+// buildProgramsOnce builds pangea, and a symlink for each service name, in a directory that Close removes.
+var buildProgramsOnce = sync.OnceValues(func() (dir string, err error) {
+	programsBuilt = true
 	dir, err = os.MkdirTemp("", "pangea-programs-")
 	if err != nil {
 		return "", err
@@ -44,14 +44,14 @@ var programs = sync.OnceValues(func() (dir string, err error) {
 	return dir, nil
 })
 
-var built bool // whether any test has called buildProgramsOnce
+var programsBuilt bool // whether any test has called buildProgramsOnce
 
-// Close removes the programs, if any test had them built. It is for TestMain.
-func Close() {
-	if !built {
+// RemovePrograms removes the programs, if any test had them built. It is for TestMain.
+func RemovePrograms() {
+	if !programsBuilt {
 		return
 	}
-	if dir, _ := programs(); dir != "" {
+	if dir, _ := buildProgramsOnce(); dir != "" {
 		os.RemoveAll(dir)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Root returns a temporary directory with a topology.yaml for the given regions, but without programs.
-func Root(t testing.TB, regions ...string) string {
+// RootDir returns a temporary directory with a topology.yaml for the given regions, but without programs.
+func RootDir(t testing.TB, regions ...string) string {
 	t.Helper()
 	root := t.TempDir()
 	text, err := yaml.Marshal(porttest.Topology(t, 20*time.Millisecond, regions...))
@@ -30,7 +30,7 @@ func Root(t testing.TB, regions ...string) string {
 }
 
 // EditTopology applies change to the topology.yaml in the directory root.
-func Change(t testing.TB, root string, change func(*topology.Topology)) {
+func EditTopology(t testing.TB, root string, change func(*topology.Topology)) {
 	t.Helper()
 	file := filepath.Join(root, "topology.yaml")
 	top, err := topology.Load(file)
