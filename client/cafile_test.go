@@ -19,10 +19,10 @@ func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 	t.Parallel()
 	var world *topology.Topology
 	regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: func(c *node.Config) {
-		world = trusttest.Secure(t, c.Topology)
+		world = trusttest.WithTLS(t, c.Topology)
 		world.Insecure, c.Topology = true, world
 	}})
-	file := trust.AuthorityFile(trusttest.Secure(t, world).TrustPath)
+	file := trust.AuthorityFile(trusttest.WithTLS(t, world).TrustPath)
 	watching, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	c, err := client.New(client.Config{
@@ -38,13 +38,13 @@ func TestCAFile_AppliesToNewAndOpenConnections(t *testing.T) {
 	}
 	defer c.Close()
 	right, _ := os.ReadFile(trust.AuthorityFile(world.TrustPath))
-	wrong := trusttest.Write(t, file, string(right))
+	wrong := trusttest.ReplaceFile(t, file, string(right))
 	s, _ := c.Session("")
 	if _, err := s.Add(t.Context(), "a", 1); err != nil {
 		t.Fatalf("after the authority was added: %v", err)
 	}
 	for range s.Watch(watching) {
-		trusttest.Write(t, file, wrong)
+		trusttest.ReplaceFile(t, file, wrong)
 	}
 	brief, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()

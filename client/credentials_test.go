@@ -31,8 +31,8 @@ type guarded struct {
 
 func guard(t *testing.T) *guarded {
 	t.Helper()
-	g := &guarded{world: trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "127.0.0.1:2"}}})}
-	own := trusttest.Open(t, g.world, trust.PeerIdentity("us"))
+	g := &guarded{world: trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "127.0.0.1:2"}}})}
+	own := trusttest.LoadCredentials(t, g.world, trust.PeerIdentity("us"))
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"value":%d}`, g.admitted.Add(1))
 	}))
@@ -78,7 +78,7 @@ func TestCredentials_RefusalsAreFinal(t *testing.T) {
 func TestCredentials_AFailedHandshakeHasSentNothing(t *testing.T) {
 	g, other := guard(t), guard(t)
 	for name, config := range map[string]*tls.Config{
-		"the server is unknown": trusttest.TLS(t, other.world),
+		"the server is unknown": trusttest.AnonymousClientTLS(t, other.world),
 		"the client is unknown": trusttest.ClientTLS(t, g.world, other.world.TrustPath, trust.Identity{Kind: "writer", Name: "ada"}),
 	} {
 		_, err := addWith(t, client.Config{Addresses: []string{g.address}, TLS: config, Timeout: 300 * time.Millisecond})
@@ -112,7 +112,7 @@ func TestCredentials_TheFileIsReadAgain(t *testing.T) {
 		}
 	}
 	give(trust.RoleReader)
-	c, err := client.New(client.Config{Addresses: []string{g.address}, TokenFile: file, TLS: trusttest.TLS(t, g.world)})
+	c, err := client.New(client.Config{Addresses: []string{g.address}, TokenFile: file, TLS: trusttest.AnonymousClientTLS(t, g.world)})
 	if err != nil {
 		t.Fatal(err)
 	}

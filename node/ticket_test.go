@@ -23,7 +23,7 @@ func TestFeed_ServesBrowsers(t *testing.T) {
 		own.change(c)
 		c.FeedHeartbeatInterval = 100 * time.Millisecond
 	}})}
-	w.topo = trusttest.Secure(t, w.Topology)
+	w.topo = trusttest.WithTLS(t, w.Topology)
 	own["us"], w.ofRouter, w.Topology.TrustPath = w.topo, w.topo, w.topo.TrustPath
 	w.region, w.router = w.topo.Regions[0].HTTP, w.topo.Regions[0].Router
 	w.StartAll(t)
@@ -47,7 +47,7 @@ func (w secureWorld) ticket(t *testing.T, address string) string {
 }
 
 func (w secureWorld) resumesByLastEventID(t *testing.T) {
-	page := visitor{tls: trusttest.TLS(t, w.topo)}
+	page := visitor{tls: trusttest.AnonymousClientTLS(t, w.topo)}
 	for issuer, address := range map[string]string{w.region: w.router, w.router: w.region} {
 		feed := "https://" + address + w.ticket(t, issuer)
 		first := page.watch(t, feed).want("start")
@@ -62,7 +62,7 @@ func (w secureWorld) resumesByLastEventID(t *testing.T) {
 }
 
 func (w secureWorld) limitsTickets(t *testing.T) {
-	page := visitor{tls: trusttest.TLS(t, w.topo)}
+	page := visitor{tls: trusttest.AnonymousClientTLS(t, w.topo)}
 	for _, address := range []string{w.region, w.router} {
 		feed := w.ticket(t, address)
 		_, query, _ := strings.Cut(feed, "?")
@@ -83,7 +83,7 @@ func (w secureWorld) limitsTickets(t *testing.T) {
 }
 
 func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
-	config := trusttest.TLS(t, w.topo)
+	config := trusttest.AnonymousClientTLS(t, w.topo)
 	ticket := trust.NewFeedTicket([]byte("Bearer "+trusttest.Token(t, w.topo, trust.RoleReader)), nil, time.Now().Add(3*time.Second))
 	named := map[*watcher]bool{}
 	for _, address := range []string{w.region, w.router} {
@@ -102,7 +102,7 @@ func (w secureWorld) sendsHeartbeatsUntilExpiry(t *testing.T) {
 }
 
 func (w secureWorld) revokesTickets(t *testing.T) {
-	page, feed := visitor{tls: trusttest.TLS(t, w.topo)}, w.ticket(t, w.router)
+	page, feed := visitor{tls: trusttest.AnonymousClientTLS(t, w.topo)}, w.ticket(t, w.router)
 	direct, routed := page.watch(t, "https://"+w.region+feed), page.watch(t, "https://"+w.router+feed)
 	if err := os.Remove(trust.TokenFile(w.topo.TrustPath, trust.RoleReader)); err != nil {
 		t.Fatal(err)

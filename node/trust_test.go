@@ -43,7 +43,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 		c.FeedHeartbeatInterval = 200 * time.Millisecond
 	}})}
 	w.Topology.Witness = &topology.Witness{HTTP: porttest.Address(t), NATS: porttest.Address(t)}
-	w.topo = trusttest.Secure(t, w.Topology)
+	w.topo = trusttest.WithTLS(t, w.Topology)
 	own["us"], own["eu"], w.Topology.TrustPath = w.topo, w.topo, w.topo.TrustPath
 	w.region, w.router = w.topo.Regions[0].HTTP, w.topo.Regions[0].Router
 	bearWitness(t, w.topo)
@@ -63,7 +63,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 }
 
 func (w secureWorld) route(t *testing.T) {
-	cfg := router.Config{Region: "us", Log: slog.New(slog.DiscardHandler), Trust: trusttest.Open(t, w.ofRouter, trust.Identity{Kind: trust.KindRouter, Name: "us"})}
+	cfg := router.Config{Region: "us", Log: slog.New(slog.DiscardHandler), Trust: trusttest.LoadCredentials(t, w.ofRouter, trust.Identity{Kind: trust.KindRouter, Name: "us"})}
 	r, err := router.New(cfg, w.topo, prometheus.NewRegistry())
 	ln, failed := net.Listen("tcp", w.router)
 	if err != nil || failed != nil {
@@ -79,7 +79,7 @@ type visitor struct {
 }
 
 func (w secureWorld) withToken(t *testing.T, token string) visitor {
-	return visitor{trusttest.TLS(t, w.topo), []string{"Authorization", "Bearer " + token}}
+	return visitor{trusttest.AnonymousClientTLS(t, w.topo), []string{"Authorization", "Bearer " + token}}
 }
 
 func (w secureWorld) as(t *testing.T, kind trust.IdentityKind, name string, header ...string) visitor {
@@ -133,7 +133,7 @@ func everyRoute(t *testing.T) (all []string) {
 func (w secureWorld) refusesStrangers(t *testing.T) {
 	operator := []string{"Authorization", "Bearer " + trusttest.Token(t, w.topo, trust.RoleOperator)}
 	for _, address := range []string{w.region, w.router, w.topo.Witness.HTTP} {
-		for _, v := range []visitor{{}, {header: operator}, {tls: trusttest.TLS(t, w.topo)}, w.withToken(t, strings.Repeat("x", 26))} {
+		for _, v := range []visitor{{}, {header: operator}, {tls: trusttest.AnonymousClientTLS(t, w.topo)}, w.withToken(t, strings.Repeat("x", 26))} {
 			v.want(t, 200, address, "GET /readyz", "")
 			for _, route := range append(everyRoute(t), "GET /", "POST /readyz", "GET /readyz2") {
 				if route != "GET /readyz" && route != "GET /healthz" {
@@ -141,8 +141,8 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 				}
 			}
 		}
-		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "eu"})}
-		old := visitor{tls: trusttest.TLS(t, w.topo), header: operator}
+		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.WithTLS(t, w.topo).TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "eu"})}
+		old := visitor{tls: trusttest.AnonymousClientTLS(t, w.topo), header: operator}
 		old.tls.MaxVersion = tls.VersionTLS12
 		forged.want(t, 0, address, "GET /status", "")
 		old.want(t, 0, address, "GET /status", "")
@@ -160,7 +160,7 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 
 func (w secureWorld) keepsToRoles(t *testing.T) {
 	reader, writer := w.withToken(t, trusttest.Token(t, w.topo, trust.RoleReader)), w.withToken(t, trusttest.Token(t, w.topo, trust.RoleWriter))
-	browser := visitor{trusttest.TLS(t, w.topo), []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+trusttest.Token(t, w.topo, trust.RoleReader)))}}
+	browser := visitor{trusttest.AnonymousClientTLS(t, w.topo), []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+trusttest.Token(t, w.topo, trust.RoleReader)))}}
 	for i, address := range []string{w.region, w.router} {
 		for _, v := range []visitor{reader, browser, w.as(t, "reader", "ada")} {
 			v.want(t, 200, address, "GET /counter/a", "")
@@ -226,7 +226,7 @@ func (w secureWorld) followsFiles(t *testing.T) {
 	routed.want("end")
 	direct.want("end")
 
-	renewed := visitor{tls: trusttest.TLS(t, w.topo)}
+	renewed := visitor{tls: trusttest.AnonymousClientTLS(t, w.topo)}
 	renewed.tls.ServerName = "renewed.example"
 	renewed.want(t, 0, w.region, "GET /readyz", "")
 	if err := trust.IssueCertificate(w.topo.TrustPath, trust.Identity{Kind: trust.KindRegion, Name: "us"}, []string{"localhost", "renewed.example"}, time.Hour); err != nil {
@@ -250,7 +250,7 @@ func TestTrust_ComesRegionByRegion(t *testing.T) {
 	t.Parallel()
 	own := files{}
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: own.change})
-	strict := trusttest.Secure(t, w.Topology)
+	strict := trusttest.WithTLS(t, w.Topology)
 	lenient := *strict
 	lenient.Insecure = true
 	tools := *w.Topology

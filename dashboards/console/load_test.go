@@ -66,7 +66,7 @@ func TestLoad_RunsOnceAndEnds(t *testing.T) {
 
 // TestGuard_ChecksTheRole also of a path that is spelled otherwise than the router's table has it.
 func TestGuard_ChecksTheRole(t *testing.T) {
-	c, _ := loadable(t, trusttest.Open(t, trusttest.Secure(t, aWorld()), trust.Identity{Kind: trust.KindRouter, Name: "us"}))
+	c, _ := loadable(t, trusttest.LoadCredentials(t, trusttest.WithTLS(t, aWorld()), trust.Identity{Kind: trust.KindRouter, Name: "us"}))
 	for request, need := range map[string]trust.Role{
 		"GET record": trust.RoleReader, "POST record/mars": trust.RoleWriter, "POST restore/mars-1": trust.RoleOperator,
 		"DELETE load": trust.RoleOperator, "GET erasures": trust.RoleOperator, "GET %65rasures": trust.RoleOperator,

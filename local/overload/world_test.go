@@ -48,7 +48,7 @@ func start(t *testing.T, secure bool) *world {
 	if secure {
 		files := *w.Topology()
 		files.TrustPath = files.TrustDir()
-		w.tls, w.token = trusttest.TLS(t, &files), trusttest.Token(t, &files, trust.RoleWriter)
+		w.tls, w.token = trusttest.AnonymousClientTLS(t, &files), trusttest.Token(t, &files, trust.RoleWriter)
 	}
 	return w
 }

@@ -19,9 +19,9 @@ import (
 
 // securedServer runs the embedded server of us, in a world with TLS only.
 func securedServer(t *testing.T) (*stream.Server, *topology.Topology) {
-	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
+	world := trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
 	s, err := stream.Serve(stream.Config{
-		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.Watch(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
+		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.WatchCredentials(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -34,10 +34,10 @@ func TestAccess_IsForRegionsAndTheWitness(t *testing.T) {
 	t.Parallel()
 	s, world := securedServer(t)
 	for who, config := range map[string]*tls.Config{
-		"no certificate":    trusttest.TLS(t, world),
+		"no certificate":    trusttest.AnonymousClientTLS(t, world),
 		"an operator":       trusttest.ClientTLS(t, world, world.TrustPath, trust.Identity{Kind: "operator", Name: "eu"}),
 		"a router":          trusttest.ClientTLS(t, world, world.TrustPath, trust.Identity{Kind: trust.KindRouter, Name: "eu"}),
-		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).TrustPath, trust.PeerIdentity("eu")),
+		"another authority": trusttest.ClientTLS(t, world, trusttest.WithTLS(t, world).TrustPath, trust.PeerIdentity("eu")),
 	} {
 		if conn, err := nats.Connect(s.Address(), nats.Secure(config), nats.NoReconnect()); err == nil {
 			conn.Close()
@@ -87,7 +87,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 	gotReports := make(chan string, 16)
 	dial := func(name string) *stream.Peer {
 		p, err := stream.Dial(stream.PeerConfig{
-			LocalRegion: "eu", PeerRegion: name, Address: s.Address(), Trust: trusttest.Open(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+			LocalRegion: "eu", PeerRegion: name, Address: s.Address(), Trust: trusttest.LoadCredentials(t, world, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			OnReport: func(r region.Report) { gotReports <- r.Origin.Region },
 		})
 		if err != nil {
@@ -116,9 +116,9 @@ func TestAccess_EndsWithARevocation(t *testing.T) {
 		t.Run(revoked, func(t *testing.T) {
 			t.Parallel()
 			s, world := securedServer(t)
-			ofEU := trusttest.Copy(t, world)
+			ofEU := trusttest.CopyCredentials(t, world)
 			p, err := stream.Dial(stream.PeerConfig{
-				LocalRegion: "eu", PeerRegion: "us", Address: s.Address(), Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+				LocalRegion: "eu", PeerRegion: "us", Address: s.Address(), Trust: trusttest.WatchCredentials(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 			})
 			if err != nil {
 				t.Fatal(err)

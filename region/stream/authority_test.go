@@ -19,7 +19,7 @@ import (
 func endsWith(t *testing.T, remove func(), own *stream.Server, address string, ofEU *topology.Topology) {
 	gotReports := make(chan bool, 1000)
 	p, err := stream.Dial(stream.PeerConfig{
-		LocalRegion: "eu", PeerRegion: "us", Address: address, Trust: trusttest.Watch(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
+		LocalRegion: "eu", PeerRegion: "us", Address: address, Trust: trusttest.WatchCredentials(t, ofEU, trust.PeerIdentity("eu")), Logger: slog.New(slog.DiscardHandler),
 		OnReport: func(region.Report) { gotReports <- true },
 	})
 	if err != nil {
@@ -41,19 +41,19 @@ func endsWith(t *testing.T, remove func(), own *stream.Server, address string, o
 func TestAccess_EndsWithTheAuthorityOfAPeer(t *testing.T) {
 	t.Parallel()
 	s, world := securedServer(t)
-	root, remove := trusttest.AddRoot(t, world.TrustPath)
-	ofEU, c := trusttest.Copy(t, world), root.Issue(t, trust.PeerIdentity("eu"), 1, time.Hour)
-	trusttest.Write(t, trust.CertificateFile(ofEU.TrustPath, trust.PeerIdentity("eu")), c.Chain+c.Key)
+	root, remove := trusttest.AddRootCA(t, world.TrustPath)
+	ofEU, c := trusttest.CopyCredentials(t, world), root.Issue(t, trust.PeerIdentity("eu"), 1, time.Hour)
+	trusttest.ReplaceFile(t, trust.CertificateFile(ofEU.TrustPath, trust.PeerIdentity("eu")), c.ChainPEM+c.KeyPEM)
 	endsWith(t, remove, s, s.Address(), ofEU)
 }
 
 func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
 	t.Parallel()
-	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
-	root, remove := trusttest.AddRoot(t, world.TrustPath)
+	world := trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
+	root, remove := trusttest.AddRootCA(t, world.TrustPath)
 	cluster, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, NoSigs: true, TLSConfig: &tls.Config{
 		Certificates: []tls.Certificate{root.Issue(t, trust.Identity{Kind: "nats"}, 1, time.Hour).Certificate},
-		ClientCAs:    trusttest.TLS(t, world).RootCAs, ClientAuth: tls.RequireAndVerifyClientCert,
+		ClientCAs:    trusttest.AnonymousClientTLS(t, world).RootCAs, ClientAuth: tls.RequireAndVerifyClientCert,
 	}})
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
 		t.Fatal("NATS has not started")
 	}
 	s, err := stream.ConnectCluster(stream.ClusterConfig{
-		Region: "us", URL: cluster.ClientURL(), StreamBytes: 8 << 20, Trust: trusttest.Open(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
+		Region: "us", URL: cluster.ClientURL(), StreamBytes: 8 << 20, Trust: trusttest.LoadCredentials(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)

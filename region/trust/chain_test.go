@@ -19,8 +19,8 @@ import (
 
 const day, year = 24 * time.Hour, trust.CertificateValidity
 
-func (r rig) visitAs(c trusttest.Issued) net.Conn {
-	config := trusttest.TLS(r, r.world)
+func (r rig) visitAs(c trusttest.IssuedCertificate) net.Conn {
+	config := trusttest.AnonymousClientTLS(r, r.world)
 	config.Certificates = []tls.Certificate{c.Certificate}
 	return r.visit(config)
 }
@@ -43,15 +43,15 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newRig(t)
-				root, remove := trusttest.AddRoot(t, r.world.TrustPath)
+				root, remove := trusttest.AddRootCA(t, r.world.TrustPath)
 				issuer := root.Issue(t, trust.Identity{Name: "issuer"}, 1<<61, 99*day)
 				for _, h := range []trust.Identity{trust.PeerIdentity("us"), trust.PeerIdentity("eu")} {
 					c := issuer.Issue(t, h, 2, year)
-					r.write(trust.CertificateFile(r.world.TrustPath, h), c.Chain+c.Key)
+					r.write(trust.CertificateFile(r.world.TrustPath, h), c.ChainPEM+c.KeyPEM)
 				}
 				r.world.Regions[0].HTTP = "127.0.0.1:1"
-				r.us = trusttest.Open(t, r.world, trust.PeerIdentity("us"))
-				eu := trusttest.Open(t, r.world, trust.PeerIdentity("eu"))
+				r.us = trusttest.LoadCredentials(t, r.world, trust.PeerIdentity("us"))
+				eu := trusttest.LoadCredentials(t, r.world, trust.PeerIdentity("eu"))
 				client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) {
 					return eu.ClientHandshake(t.Context(), c, trust.PeerIdentity("us"))
 				})
@@ -76,7 +76,7 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 
 func TestRevoked_DistinguishesIssuers(t *testing.T) {
 	r := newRig(t)
-	root, _ := trusttest.AddRoot(t, r.world.TrustPath)
+	root, _ := trusttest.AddRootCA(t, r.world.TrustPath)
 	r.must(settle(r.us))
 	a, b := root.Issue(t, trust.Identity{Name: "a"}, 7, year), root.Issue(t, trust.Identity{Name: "b"}, 8, year)
 	writer := trust.Identity{Kind: "writer", Name: "app"}
@@ -101,7 +101,7 @@ func TestRevoked_DistinguishesIssuers(t *testing.T) {
 func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
-		c := r.visit(trusttest.TLS(t, r.world))
+		c := r.visit(trusttest.AnonymousClientTLS(t, r.world))
 		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.RoleWriter))
 		r.write(trust.TokenFile(r.world.TrustPath, trust.RoleWriter), "")
 		r.must(os.Mkdir(trust.RevocationListFile(r.world.TrustPath), 0o700)) // a file that cannot be read does not delay the others
@@ -127,7 +127,10 @@ func TestRenewal_RetiresConnections(t *testing.T) {
 func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 	us := trust.PeerIdentity("us")
 	add := func(name, text string) func(rig) {
-		return func(r rig) { file := r.world.TrustPath + "/" + name; r.write(file, text+trusttest.Write(r, file, "")) }
+		return func(r rig) {
+			file := r.world.TrustPath + "/" + name
+			r.write(file, text+trusttest.ReplaceFile(r, file, ""))
+		}
 	}
 	for want, change := range map[string]func(rig){
 		"operator, line 1": add("tokens/operator", "changeme\n"),
@@ -140,7 +143,7 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 		r := newRig(t)
 		change(r)
 		r.must(settle(r.us))
-		got, started := r.us.Problems(), trusttest.Open(t, r.world, us).Problems()
+		got, started := r.us.Problems(), trusttest.LoadCredentials(t, r.world, us).Problems()
 		if len(got) != 1 || !strings.Contains(got[0].Detail, want) || !slices.Equal(got, started) {
 			t.Errorf("want %q, got %v after a reload and %v after a start", want, got, started)
 		}
@@ -153,7 +156,7 @@ func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
 func TestProblems_NameWhatWouldPreventAStart(t *testing.T) {
 	for _, name := range []string{"/ca.pem", "/certs/region-us.pem"} {
 		r := newRig(t)
-		config, previous := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.TrustPath+name, "")
+		config, previous := trusttest.AnonymousClientTLS(t, r.world), trusttest.ReplaceFile(t, r.world.TrustPath+name, "")
 		_ = settle(r.us)
 		r.visit(config)
 		if _, err := trust.Open(trust.ConfigFor(r.world, trust.PeerIdentity("us"))); err == nil || !strings.Contains(fmt.Sprint(r.us.Problems()), err.Error()) {

@@ -22,8 +22,8 @@ type rig struct {
 }
 
 func newRig(t *testing.T) rig {
-	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
-	return rig{t, world, trusttest.Open(t, world, trust.PeerIdentity("us"))}
+	world := trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
+	return rig{t, world, trusttest.LoadCredentials(t, world, trust.PeerIdentity("us"))}
 }
 
 func (r rig) must(err error) {
@@ -78,7 +78,7 @@ func (r rig) status(accepted net.Conn, authorization string) int {
 
 func TestAdmit_FollowsTheTokens(t *testing.T) {
 	r := newRig(t)
-	c, token := r.visit(trusttest.TLS(t, r.world)), trusttest.Token(t, r.world, trust.RoleWriter)
+	c, token := r.visit(trusttest.AnonymousClientTLS(t, r.world)), trusttest.Token(t, r.world, trust.RoleWriter)
 	want := func(status int, when string) {
 		t.Helper()
 		if got := r.status(c, "Bearer "+token); got != status {
@@ -136,8 +136,8 @@ func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 
 func TestSecure_ChecksTheServer(t *testing.T) {
 	r := newRig(t)
-	ofEU := trusttest.Copy(t, r.world)
-	eu, stranger := trusttest.Open(t, ofEU, trust.PeerIdentity("eu")), trusttest.Open(t, trusttest.Secure(t, r.world), trust.Identity{})
+	ofEU := trusttest.CopyCredentials(t, r.world)
+	eu, stranger := trusttest.LoadCredentials(t, ofEU, trust.PeerIdentity("eu")), trusttest.LoadCredentials(t, trusttest.WithTLS(t, r.world), trust.Identity{})
 	dial := func(own *trust.Trust, want trust.Identity) (client, accepted net.Conn, err error) {
 		return r.connect(func(c net.Conn) (*tls.Conn, error) { return own.ClientHandshake(t.Context(), c, want) })
 	}
@@ -172,7 +172,7 @@ func TestSecure_ChecksTheServer(t *testing.T) {
 
 func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
 	r := newRig(t)
-	config, us := trusttest.TLS(t, r.world), trust.PeerIdentity("us")
+	config, us := trusttest.AnonymousClientTLS(t, r.world), trust.PeerIdentity("us")
 	config.ServerName = "renewed.example"
 	r.must(trust.IssueCertificate(r.world.TrustPath, us, []string{config.ServerName}, time.Hour))
 	r.must(r.us.Read())

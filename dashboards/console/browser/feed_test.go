@@ -137,7 +137,7 @@ func (s *feedSite) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *feedSite) call(method, path string, body io.Writer) http.Header {
 	req, _ := http.NewRequest(method, "https://"+s.top.Regions[0].HTTP+path, nil)
 	req.Header.Set("Authorization", "Bearer "+trusttest.Token(s.t, s.top, trust.RoleWriter))
-	resp, err := (&http.Transport{TLSClientConfig: trusttest.TLS(s.t, s.top), DisableKeepAlives: true}).RoundTrip(req)
+	resp, err := (&http.Transport{TLSClientConfig: trusttest.AnonymousClientTLS(s.t, s.top), DisableKeepAlives: true}).RoundTrip(req)
 	if err != nil {
 		s.t.Error(err)
 		return nil

@@ -171,7 +171,7 @@ func loggedIn(t *testing.T, top *topology.Topology, role trust.Role) string {
 	t.Helper()
 	token := trusttest.Token(t, top, role)
 	proxy := httptest.NewServer(&httputil.ReverseProxy{
-		Transport: &http.Transport{TLSClientConfig: trusttest.TLS(t, top), DisableKeepAlives: true},
+		Transport: &http.Transport{TLSClientConfig: trusttest.AnonymousClientTLS(t, top), DisableKeepAlives: true},
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(&url.URL{Scheme: "https", Host: top.Regions[0].Router})
 			r.Out.SetBasicAuth("somebody", token)

@@ -17,16 +17,16 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Issued is a certificate from an external certificate authority, possibly with intermediates. Calling Issue on the
+// IssuedCertificate is a certificate from an external certificate authority, possibly with intermediates. Calling Issue on the
 // zero value creates a root.
-type Issued struct {
+type IssuedCertificate struct {
 	tls.Certificate
-	Chain, Key string // the certificate chain and the private key, PEM-encoded
+	ChainPEM, KeyPEM string // the certificate chain and the private key, PEM-encoded
 }
 
 // Issue signs a certificate for the given identity and 127.0.0.1. If the identity has no Kind, the result is a CA
 // certificate.
-func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration) Issued {
+func (by IssuedCertificate) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration) IssuedCertificate {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{
@@ -45,15 +45,15 @@ func (by Issued) Issue(t testing.TB, h trust.Identity, serial int64, validity ti
 	encode := func(kind string, der []byte) string {
 		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
 	}
-	c := Issued{Chain: encode("CERTIFICATE", der) + by.Chain, Key: encode("PRIVATE KEY", private)}
-	if c.Certificate, err = tls.X509KeyPair([]byte(c.Chain), []byte(c.Key)); err != nil {
+	c := IssuedCertificate{ChainPEM: encode("CERTIFICATE", der) + by.ChainPEM, KeyPEM: encode("PRIVATE KEY", private)}
+	if c.Certificate, err = tls.X509KeyPair([]byte(c.ChainPEM), []byte(c.KeyPEM)); err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-// Write replaces the content of file and returns the previous content.
-func Write(t testing.TB, file, content string) string {
+// ReplaceFile replaces the content of file and returns the previous content.
+func ReplaceFile(t testing.TB, file, content string) string {
 	t.Helper()
 	former, _ := os.ReadFile(file)
 	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
@@ -62,10 +62,10 @@ func Write(t testing.TB, file, content string) string {
 	return string(former)
 }
 
-// AddRoot adds a new root CA to the trusted authorities in dir. It returns the CA and a function that removes it.
-func AddRoot(t testing.TB, dir string) (root Issued, remove func()) {
+// AddRootCA adds a new root CA to the trusted authorities in dir. It returns the CA and a function that removes it.
+func AddRootCA(t testing.TB, dir string) (root IssuedCertificate, remove func()) {
 	t.Helper()
-	root, file := Issued{}.Issue(t, trust.Identity{Name: "root"}, 1<<60, trust.AuthorityValidity), trust.AuthorityFile(dir)
-	former := Write(t, file, string(read(t, file))+root.Chain)
-	return root, func() { Write(t, file, former) }
+	root, file := IssuedCertificate{}.Issue(t, trust.Identity{Name: "root"}, 1<<60, trust.AuthorityValidity), trust.AuthorityFile(dir)
+	former := ReplaceFile(t, file, string(mustReadFile(t, file))+root.ChainPEM)
+	return root, func() { ReplaceFile(t, file, former) }
 }

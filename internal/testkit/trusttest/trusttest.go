@@ -13,7 +13,7 @@ import (
 )
 
 // WithTLS returns a copy of the topology with TLS enabled, and creates its credentials in a temporary directory.
-func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
+func WithTLS(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	secure := *world
 	secure.TrustPath = t.TempDir()
@@ -24,7 +24,7 @@ func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 }
 
 // LoadCredentials loads the credentials of the identity self, or fails the test.
-func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
+func LoadCredentials(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
 	own, err := trust.Open(trust.ConfigFor(world, self))
 	if err != nil {
@@ -34,16 +34,16 @@ func Open(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Tr
 }
 
 // WatchCredentials is like LoadCredentials, but reloads the credentials when their files change, until the test ends.
-func Watch(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
+func WatchCredentials(t testing.TB, world *topology.Topology, self trust.Identity) *trust.Trust {
 	t.Helper()
-	own, ended := Open(t, world, self), make(chan error)
+	own, ended := LoadCredentials(t, world, self), make(chan error)
 	go func() { ended <- own.WatchCredentialFiles(t.Context()) }()
 	t.Cleanup(func() { <-ended })
 	return own
 }
 
 // CopyCredentials returns a copy of the topology that has its own copy of the credential files, as on another machine.
-func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
+func CopyCredentials(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	other := *world
 	other.TrustPath = t.TempDir()
@@ -65,14 +65,14 @@ func Revoke(t testing.TB, world *topology.Topology, h trust.Identity) {
 // Token returns the access token of role.
 func Token(t testing.TB, world *topology.Topology, role trust.Role) string {
 	t.Helper()
-	return strings.TrimSpace(string(read(t, trust.TokenFile(world.TrustPath, role))))
+	return strings.TrimSpace(string(mustReadFile(t, trust.TokenFile(world.TrustPath, role))))
 }
 
-// TLS returns the configuration of a client without a certificate that trusts the world's authority.
-func TLS(t testing.TB, world *topology.Topology) *tls.Config {
+// AnonymousClientTLS returns the configuration of a client without a certificate that trusts the world's authority.
+func AnonymousClientTLS(t testing.TB, world *topology.Topology) *tls.Config {
 	t.Helper()
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(read(t, trust.AuthorityFile(world.TrustPath)))
+	roots.AppendCertsFromPEM(mustReadFile(t, trust.AuthorityFile(world.TrustPath)))
 	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
 }
 
@@ -91,12 +91,12 @@ func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Id
 	if err != nil {
 		t.Fatal(err)
 	}
-	config := TLS(t, world)
+	config := AnonymousClientTLS(t, world)
 	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil }
 	return config
 }
 
-func read(t testing.TB, file string) []byte {
+func mustReadFile(t testing.TB, file string) []byte {
 	t.Helper()
 	content, err := os.ReadFile(file)
 	if err != nil {
