@@ -9,32 +9,32 @@ import (
 // forceSnapshotInstall partitions the given region until its peers have dropped log entries that it lacks, so that it
 // must install a snapshot. Beforehand it removes all fields of some prefs objects, so that the snapshot meets
 // tombstones that only some regions have garbage-collected.
-func (g *generator) forceSnapshot(at string) {
-	g.add("heal")
+func (g *scheduleGenerator) forceSnapshotInstall(at string) {
+	g.addStep("heal")
 	for _, value := range []string{"v", "null"} {
 		for _, field := range []string{"b", "a"} {
 			for object := range 4 {
-				g.add("ask e%d %s patch e%d %s %s", object, g.pick(g.regions...), object, field, value)
-				g.pause(3000)
+				g.addStep("ask e%d %s patch e%d %s %s", object, g.pick(g.regions...), object, field, value)
+				g.pauseRandomly(3000)
 			}
 		}
 	}
-	g.pause(8000)
-	g.add("partition %s", at)
+	g.pauseRandomly(8000)
+	g.addStep("partition %s", at)
 	for range 40 {
-		g.add("ask w%s %s incr a 1", at, g.randomPeer())
+		g.addStep("ask w%s %s incr a 1", at, g.randomPeer())
 		g.now += 20 * time.Millisecond
 	}
 	g.now += 25 * time.Second
-	g.add("heal")
+	g.addStep("heal")
 }
 
 // collectTextGarbage deletes words of a text and waits until all regions have garbage-collected them. A backup may
 // still contain them.
-func (g *generator) collectTextGarbage() {
+func (g *scheduleGenerator) collectTextGarbage() {
 	for range 6 {
-		g.add("ask %d %s splice t %d 1 x", g.IntN(3), g.pick(g.regions...), g.IntN(4))
-		g.pause(300)
+		g.addStep("ask %d %s splice t %d 1 x", g.IntN(3), g.pick(g.regions...), g.IntN(4))
+		g.pauseRandomly(300)
 	}
 	g.now += 150 * time.Second
 }
@@ -42,30 +42,30 @@ func (g *generator) collectTextGarbage() {
 // forceHandleFailover partitions a region so that other regions take over the leadership of its handles (unique names).
 // Usually the victim region then loses its disks. As soon as the victim votes again, one of its peers is partitioned,
 // although that peer may hold the only copy of the latest claims.
-func (g *generator) handleFailover() {
+func (g *scheduleGenerator) forceHandleFailover() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	home := owners[len(owners)-1]
-	handles := g.freshHandles(home)
-	g.add("heal")
-	g.add("start %s", g.victim)
-	g.pause(3000)
-	g.add("partition %s", home)
+	handles := g.unusedHandles(home)
+	g.addStep("heal")
+	g.addStep("start %s", g.victim)
+	g.pauseRandomly(3000)
+	g.addStep("partition %s", home)
 	g.now += 1900 * time.Millisecond
-	g.claimAndRead(home, handles, 50)
+	g.claimAndReadHandles(home, handles, 50)
 	if g.chanceInTen(7) {
-		g.add("destroy %s", g.victim)
-		g.add("heal")
-		g.add("when %s votes partition %s", g.victim, g.partner)
-		g.add("start %s", g.victim)
-		g.claimAndRead(g.victim, handles, 400)
+		g.addStep("destroy %s", g.victim)
+		g.addStep("heal")
+		g.addStep("when %s votes partition %s", g.victim, g.victimsPeer)
+		g.addStep("start %s", g.victim)
+		g.claimAndReadHandles(g.victim, handles, 400)
 	}
-	g.add("heal")
+	g.addStep("heal")
 }
 
 // unusedHandles returns eight new handles (unique names) that the topology assigns to the region home. Handles without
 // earlier operations keep the linearizability check fast.
-func (g *generator) freshHandles(home string) (names []string) {
-	for t := topologyOf(g.topologyArgs); len(names) < 8; {
+func (g *scheduleGenerator) unusedHandles(home string) (names []string) {
+	for t := parseTopologyArgs(g.topologyArgs); len(names) < 8; {
 		g.nextID++
 		if name := fmt.Sprint("n", g.nextID); t.Handles.Owner(name) == home {
 			names = append(names, name)
@@ -76,12 +76,12 @@ func (g *generator) freshHandles(home string) (names []string) {
 
 // claimAndReadHandles schedules claims of the handles (unique names) in random regions, and reads of the same handles
 // in the given region.
-func (g *generator) claimAndRead(at string, handles []string, pause int) {
+func (g *scheduleGenerator) claimAndReadHandles(at string, handles []string, pause int) {
 	for range 40 {
 		g.nextID++
 		handle := g.pick(handles...)
-		g.add("ask k%d %s claim %s u%d", g.nextID, g.pick(g.regions...), handle, g.nextID)
-		g.add("ask l%d %s read handle %s", g.nextID, at, handle)
-		g.pause(pause)
+		g.addStep("ask k%d %s claim %s u%d", g.nextID, g.pick(g.regions...), handle, g.nextID)
+		g.addStep("ask l%d %s read handle %s", g.nextID, at, handle)
+		g.pauseRandomly(pause)
 	}
 }

@@ -16,37 +16,37 @@ import (
 // permittedAnomalies records the faults after which docs/guarantees.md suspends a guarantee, and the facts needed to
 // limit each exception.
 type permittedAnomalies struct {
-	lostLogs           map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
-	checksums          map[region.Position]region.Checksum
-	commitTimes        map[region.Position]time.Time
-	reused             map[crdt.Origin][]seqReuse
-	revived            []region.Position // for each log that a restored backup has extended, the last entry that any region had before
-	singleRegionHeads  crdt.Vector       // the last entry of each log that was written while the deployment had only one region
-	deletions          map[region.Ref][]region.Position
-	diverged           map[region.Ref]bool        // the records that a region wrote after an undetected restore had rolled back their deletion
-	stampedAhead       map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
-	destroyed          map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
-	lastMachineRestore time.Time                  // the time of the last restore of a whole machine
-	forceRemoved       map[string]removalPeriod   // the regions that an operator has force-removed
-	skipHandles        bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
-	mayFreeze          bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
-	unconfirmed        bool                       // whether a region started before its NATS stream held its current log; it may then withhold its stock from sale
-	maxSkew            time.Duration              // the largest injected clock skew
-	maxRTT             time.Duration              // the longest injected round-trip time
+	lostLogs                 map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
+	entryChecksums           map[region.Position]region.Checksum
+	commitTimes              map[region.Position]time.Time
+	seqReuses                map[crdt.Origin][]seqReuse
+	logEndsBeforeRestore     []region.Position // for each log that a restored backup has extended, the last entry that any region had before
+	singleRegionLogHeads     crdt.Vector       // the last entry of each log that was written while the deployment had only one region
+	deletionPositions        map[region.Ref][]region.Position
+	recordsAllowedToDiverge  map[region.Ref]bool        // the records that a region wrote after an undetected restore had rolled back their deletion
+	keysWithFutureStamps     map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
+	observersOfDestroyedLogs map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
+	lastMachineRestore       time.Time                  // the time of the last restore of a whole machine
+	forceRemovedRegions      map[string]removalPeriod   // the regions that an operator has force-removed
+	skipHandleChecks         bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
+	stockMayBeFrozen         bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
+	startedWithStaleStream   bool                       // whether a region started before its NATS stream held its current log; it may then withhold its stock from sale
+	maxSkew                  time.Duration              // the largest injected clock skew
+	maxRTT                   time.Duration              // the longest injected round-trip time
 }
 
 // seqReuse records that a region reused sequence numbers of its log, after it had lost entries that no peer had
 // received.
 type seqReuse struct {
-	from uint64
-	at   int64
+	firstSeq uint64
+	reusedAt int64
 }
 
 // regionStoringEntry returns a running region that stores the log entry at the given position, or "". It ignores
 // de-registered and force-removed regions, because their peers do not wait for them.
-func (w *World) holder(at region.Position) string {
+func (w *World) regionStoringEntry(at region.Position) string {
 	for name, m := range w.machines {
-		if m.running != nil && m.database.entry(at) != nil && !w.wasDeregistered(name) && !w.isForceRemoved(name) {
+		if m.runningProcess != nil && m.database.logEntryAt(at) != nil && !w.wasDeregistered(name) && !w.isForceRemoved(name) {
 			return name
 		}
 	}
@@ -56,7 +56,7 @@ func (w *World) holder(at region.Position) string {
 func (w *World) wasDeregistered(name string) bool {
 	for _, m := range w.machines {
 		m.database.mu.Lock()
-		is := m.database.deregistered[name]
+		is := m.database.everDeregisteredPeers[name]
 		m.database.mu.Unlock()
 		if is {
 			return true
@@ -78,17 +78,17 @@ func (d *database) justReregistered(peer string) bool {
 // region's election vote, and the region may fail to recover the vote from its peers.
 func (w *World) noteUnsafeRecovery() {
 	recent := func(t time.Time) bool { return !t.IsZero() && time.Since(t) <= 15*time.Second }
-	w.skipHandles = w.skipHandles || recent(w.lastMachineRestore) && w.anyUnreachable()
+	w.skipHandleChecks = w.skipHandleChecks || recent(w.lastMachineRestore) && w.anyRegionUnreachable()
 	for _, m := range w.machines {
-		m.mayLackVote = m.mayLackVote || recent(m.frozenAt) && w.anyUnreachable()
+		m.mayHaveLostVote = m.mayHaveLostVote || recent(m.stockFrozenAt) && w.anyRegionUnreachable()
 	}
 }
 
-// anyUnreachable reports whether any region is down or any link between regions is cut.
-func (w *World) anyUnreachable() bool {
+// anyRegionUnreachable reports whether any region is down or any link between regions is cut.
+func (w *World) anyRegionUnreachable() bool {
 	for name, m := range w.machines {
 		for other := range w.machines {
-			if cut, _, _ := w.net.state(w.link(name, other)); cut != "" || m.running == nil {
+			if cut, _, _ := w.net.linkState(w.link(name, other)); cut != "" || m.runningProcess == nil {
 				return true
 			}
 		}
@@ -114,31 +114,31 @@ func (w *World) anyRanWithoutPeers() bool {
 // lost regions. That is so if too few voters remain, or if no remaining voter has all claims and releases. The first
 // election needs every voter.
 func (w *World) lacksQuorum(at string) bool {
-	lost := len(w.regions()) < len(topologyOf(w.latestTopology).Regions) // a region whose election vote was deleted may be unable to recover it while another region is lost
+	lost := len(w.regions()) < len(parseTopologyArgs(w.latestTopologyArgs).Regions) // a region whose election vote was deleted may be unable to recover it while another region is lost
 	runs := func(name string) bool {
-		return w.machine(name).running != nil && !(lost && w.machine(name).mayLackVote)
+		return w.machine(name).runningProcess != nil && !(lost && w.machine(name).mayHaveLostVote)
 	}
-	latest := w.latestAssignment(runs)
-	known := cmp.Or(w.machines[at].database.current().vote.Assignment, latest)                   // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
-	if lost && known.HasLeaders() && known.TopologyGeneration < generationOf(w.latestTopology) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
+	latest := w.latestLeaderAssignment(runs)
+	known := cmp.Or(w.machines[at].database.currentTables().vote.Assignment, latest)                            // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
+	if lost && known.HasLeaders() && known.TopologyGeneration < parseTopologyGeneration(w.latestTopologyArgs) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
 		return true
 	}
 	return !runs(at) || known.HasLeaders() && !(known.IsChosen(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))
 }
 
-// history returns the clients' history without the effects of permitted anomalies.
-func (w *World) history() *history.History {
-	h := &history.History{Header: history.Header{StartedAt: w.begun}}
-	w.skipHandles = w.skipHandles || w.anyRanWithoutPeers()
-	if w.state.SkipHandleChecks = w.skipHandles; w.skipHandles {
-		for name, rows := range w.state.Ledgers {
-			w.state.Ledgers[name] = slices.DeleteFunc(rows, func(r region.LedgerRow) bool { return r.Class == region.Handle.String() })
+// checkableHistory returns the clients' history without the effects of permitted anomalies.
+func (w *World) checkableHistory() *history.History {
+	h := &history.History{Header: history.Header{StartedAt: w.startedAt}}
+	w.skipHandleChecks = w.skipHandleChecks || w.anyRanWithoutPeers()
+	if w.finalState.SkipHandleChecks = w.skipHandleChecks; w.skipHandleChecks {
+		for name, rows := range w.finalState.Ledgers {
+			w.finalState.Ledgers[name] = slices.DeleteFunc(rows, func(r region.LedgerRow) bool { return r.Class == region.Handle.String() })
 		}
 	}
-	w.state.FinalReads = slices.DeleteFunc(w.state.FinalReads, func(a audit.FinalRead) bool { return w.mayDiverge(a.Class.String(), a.Key) })
-	w.state.HasOtherWriters = w.state.HasOtherWriters || len(w.diverged) > 0
-	for _, r := range w.record.records {
-		if w.mayDiverge(r.Class.String(), r.Key) {
+	w.finalState.FinalReads = slices.DeleteFunc(w.finalState.FinalReads, func(a audit.FinalRead) bool { return w.recordMayDiverge(a.Class.String(), a.Key) })
+	w.finalState.HasOtherWriters = w.finalState.HasOtherWriters || len(w.recordsAllowedToDiverge) > 0
+	for _, r := range w.recorder.records {
+		if w.recordMayDiverge(r.Class.String(), r.Key) {
 			continue
 		}
 		if w.servedByRemovedRegion(&r) || w.dependsOnReusedSeq(&r) {
@@ -161,23 +161,23 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	}
 	seen := crdt.Vector{}
 	if r.Outcome == measure.OK && r.Class != workload.Handle {
-		seen = vectorOf(r.Response)
+		seen = responseVector(r.Response)
 	}
-	stored := slices.Contains([]string{"peer", "all"}, r.AckLevel) || hasHandles(r) && !w.skipHandles
-	for log, reuses := range w.reused {
+	stored := slices.Contains([]string{"peer", "all"}, r.AckLevel) || batchUsesHandles(r) && !w.skipHandleChecks
+	for log, reuses := range w.seqReuses {
 		for _, at := range reuses {
-			if sent[log] >= at.from {
-				sent[log] = at.from - 1
+			if sent[log] >= at.firstSeq {
+				sent[log] = at.firstSeq - 1
 			}
-			is = is || seen[log] >= at.from && r.StartNanos < at.at && !stored
+			is = is || seen[log] >= at.firstSeq && r.StartNanos < at.reusedAt && !stored
 		}
 	}
 	m := w.machines[r.ServedBy]
 	for log, seq := range sent {
-		removed := !slices.Contains(w.regions(), log.Region) && !w.machine(log.Region).left
+		removed := !slices.Contains(w.regions(), log.Region) && !w.machine(log.Region).decommissioned
 		// A region may ignore the parts of a minimum version vector that only a de-registered or force-removed peer
 		// could supply, so the checker must not require them.
-		if m != nil && (removed || m.database.deregistered[log.Region] || w.lostLogs[log] && len(m.database.deregistered)+len(w.forceRemoved) > 0) {
+		if m != nil && (removed || m.database.everDeregisteredPeers[log.Region] || w.lostLogs[log] && len(m.database.everDeregisteredPeers)+len(w.forceRemovedRegions) > 0) {
 			sent[log] = min(seq, seen[log])
 		}
 	}
@@ -190,24 +190,24 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 func (w *World) trimClientVectors() {
 	left, known := crdt.Vector{}, crdt.Vector{} // the entries applied by any region, and those applied by the current members
 	for name, m := range w.machines {
-		if t := m.database.current(); t != nil {
-			left.Join(t.applied())
+		if t := m.database.currentTables(); t != nil {
+			left.Join(t.appliedVector())
 			if slices.Contains(w.regions(), name) {
-				known.Join(t.applied())
+				known.Join(t.appliedVector())
 			}
 		}
 	}
 	for _, c := range w.clients {
-		clear(c.texts)
-		for log, seq := range c.seen {
+		clear(c.lastSeenTexts)
+		for log, seq := range c.seenVector {
 			if w.lostLogs[log] {
-				c.seen[log] = min(seq, left[log])
+				c.seenVector[log] = min(seq, left[log])
 			}
-			if w.lostLogs[log] && len(w.forceRemoved) > 0 && w.machines[log.Region].database.head().Origin == log && slices.Contains(w.regions(), log.Region) {
-				c.seen[log] = min(seq, known[log]) // the region reuses this log's sequence numbers, because all peers that knew the log were force-removed
+			if w.lostLogs[log] && len(w.forceRemovedRegions) > 0 && w.machines[log.Region].database.logHead().Origin == log && slices.Contains(w.regions(), log.Region) {
+				c.seenVector[log] = min(seq, known[log]) // the region reuses this log's sequence numbers, because all peers that knew the log were force-removed
 			}
-			if _, given := w.forceRemoved[log.Region]; (given || !w.isRemembered(log.Region)) && known[log] == 0 {
-				delete(c.seen, log) // no remaining region is required to know this log
+			if _, given := w.forceRemovedRegions[log.Region]; (given || !w.isKnownToAnyMember(log.Region)) && known[log] == 0 {
+				delete(c.seenVector, log) // no remaining region is required to know this log
 			}
 		}
 	}
@@ -215,12 +215,12 @@ func (w *World) trimClientVectors() {
 
 // isKnownToAnyMember reports whether a current member must still know that the named region existed: the member's
 // topology.yaml once listed the region, and the member has not lost its disks since.
-func (w *World) isRemembered(name string) bool {
+func (w *World) isKnownToAnyMember(name string) bool {
 	return slices.ContainsFunc(w.regions(), func(other string) bool { return slices.Contains(w.machine(other).knownRegions, name) })
 }
 
 // lostSingleRegionLog reports whether a log was lost that was written while the deployment had only one region. Even
 // writes with X-Ack: peer have no second copy in that case.
 func (w *World) lostSingleRegionLog() bool {
-	return slices.ContainsFunc(w.singleRegionHeads.Origins(), func(log crdt.Origin) bool { return w.lostLogs[log] })
+	return slices.ContainsFunc(w.singleRegionLogHeads.Origins(), func(log crdt.Origin) bool { return w.lostLogs[log] })
 }

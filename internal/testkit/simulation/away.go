@@ -12,29 +12,29 @@ import (
 // LongOutageSchedule returns a schedule in which one region is down or partitioned for a long time. The other regions
 // may restart or stall meanwhile, and must still do the garbage collection that does not need the absent region. After
 // that region returns, all expired records must be deleted.
-func LongOutage(seed uint64) []Step {
-	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.ClassNames(workload.MergeableClasses())}
+func LongOutageSchedule(seed uint64) []Step {
+	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, recordClasses: workload.ClassNames(workload.MergeableClasses())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
-	g.startRegions(withPins)
+	g.startRegions(pinsKeyword)
 	if seed%3 == 0 {
 		g.writeWithStalePins(all[1], all[2])
 	}
-	g.add("erase %s nobody", away) // a deployment's first erasure needs all regions, so run a dummy one before the outage
-	g.writePerson("person")
+	g.addStep("erase %s nobody", away) // a deployment's first erasure needs all regions, so run a dummy one before the outage
+	g.writePersonalData("person")
 	g.now += 2 * time.Second
-	g.add("%s %s", g.pick("kill", "partition"), away)
+	g.addStep("%s %s", g.pick("kill", "partition"), away)
 	g.regions = all[1:]
-	g.interrupt()
-	g.writePerson("person")
-	g.add("erase %s person", g.randomRegion())
+	g.restartOrStallRegions()
+	g.writePersonalData("person")
+	g.addStep("erase %s person", g.randomRegion())
 	g.createGarbage()
 	g.now += 5*time.Second + idempotencyTTL + localGCTimeout
-	g.add("progress %s", strings.Join(g.regions, " "))
-	g.add("heal")
-	g.add("start %s", away)
+	g.addStep("progress %s", strings.Join(g.regions, " "))
+	g.addStep("heal")
+	g.addStep("start %s", away)
 	g.now += expiryGCTimeout
-	g.add("progress %s", strings.Join(all, " "))
+	g.addStep("progress %s", strings.Join(all, " "))
 	return g.steps
 }
 
@@ -42,24 +42,24 @@ func LongOutage(seed uint64) []Step {
 func (g *deletionGenerator) startRegions(more ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {
-		g.add("configure %s %s %s 6 %s %s", name, all, all, longPeerAge, strings.Join(more, " "))
+		g.addStep("configure %s %s %s 6 %s %s", name, all, all, longPeerRetention, strings.Join(more, " "))
 	}
 	g.now += 4 * time.Second
 }
 
-// interrupt may restart or stall the regions, or their databases, and waits until they serve again.
-func (g *deletionGenerator) interrupt() {
+// restartOrStallRegions may restart or stall the regions, or their databases, and waits until they serve again.
+func (g *deletionGenerator) restartOrStallRegions() {
 	how := g.IntN(5)
 	for _, name := range g.regions {
 		switch how {
 		case 0, 1:
-			g.add("kill %s", name)
-			g.add("start %s", name)
+			g.addStep("kill %s", name)
+			g.addStep("start %s", name)
 		case 2:
-			g.add("kill postgres-%s", name)
-			g.add("start postgres-%s", name)
+			g.addStep("kill postgres-%s", name)
+			g.addStep("start postgres-%s", name)
 		case 3:
-			g.add("stall %s 8s", name)
+			g.addStep("stall %s 8s", name)
 		}
 	}
 	g.now += 15 * time.Second
@@ -69,39 +69,39 @@ func (g *deletionGenerator) interrupt() {
 // pinned to one region.
 func (g *deletionGenerator) createGarbage() {
 	at := g.randomRegion()
-	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {
-		g.widen(at)
+	for _, g.recordKey = range []string{"m", pinnedKeyPrefix(at) + "m"} {
+		g.addManyRows(at)
 		g.deleteRecords(at)
-		g.key += "e"
-		g.widen(at)
+		g.recordKey += "e"
+		g.addManyRows(at)
 		for range 1 + g.IntN(3) {
-			g.write(at, fmt.Sprint("once until=", g.now+time.Second))
-			g.pause(300, 1500)
+			g.writeRecords(at, fmt.Sprint("once until=", g.now+time.Second))
+			g.pauseRandomly(300, 1500)
 			g.readRecords(at)
 		}
 	}
 }
 
-// SingleRegion returns a schedule for a world of one region, which accepts writes during an erasure and is restored
+// SingleRegionSchedule returns a schedule for a world of one region, which accepts writes during an erasure and is restored
 // from backups.
-func SingleRegion(seed uint64) []Step {
-	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.ClassNames(workload.MergeableClasses())[:2]}
+func SingleRegionSchedule(seed uint64) []Step {
+	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, recordClasses: workload.ClassNames(workload.MergeableClasses())[:2]}
 	g.startRegions()
-	g.key = "m"
-	g.writePerson("person")
-	g.add("erase us person")
+	g.recordKey = "m"
+	g.writePersonalData("person")
+	g.addStep("erase us person")
 	for range 1 + g.IntN(3) {
 		for range 20 + g.IntN(40) {
-			g.add("ask 0 us incr a 1")
-			g.pause(300, 2000)
+			g.addStep("ask 0 us incr a 1")
+			g.pauseRandomly(300, 2000)
 		}
-		g.add("copy us")
+		g.addStep("copy us")
 		for range 1 + g.IntN(3) {
-			g.write("us", g.pick("", fmt.Sprint("until=", g.now+time.Second)))
-			g.pause(300, 1500)
+			g.writeRecords("us", g.pick("", fmt.Sprint("until=", g.now+time.Second)))
+			g.pauseRandomly(300, 1500)
 		}
-		g.add("restore us %s", g.pick("database", "dump", "dump"))
-		g.pause(3000)
+		g.addStep("restore us %s", g.pick("database", "dump", "dump"))
+		g.pauseRandomly(3000)
 		g.readRecords("us")
 	}
 	return g.steps

@@ -35,38 +35,38 @@ func parseBatch(words []string) workload.Op {
 }
 
 // setAtomicRequest makes the request send op, which is an atomic batch or a multi-record read.
-func (q *clientRequest) setMultiOp(op workload.Op) {
-	q.class, q.kind, q.key, q.request, q.multiOp = op.Class, op.Kind, op.Key, op.Request, op
+func (q *clientRequest) setAtomicRequest(op workload.Op) {
+	q.class, q.kind, q.key, q.request, q.atomicRequest = op.Class, op.Kind, op.Key, op.Request, op
 }
 
 // retryBatch resends a batch to the next region if the batch claims handles (unique names) and its recorded outcome is
 // unknown.
 func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
-	again, is := q.multiOp.RetryBatch()
+	again, is := q.atomicRequest.RetryBatch()
 	if !is || r.Outcome != measure.Unknown {
 		return
 	}
 	var regions []string
 	w.withLock(func() { regions = w.regions() })
-	q.setMultiOp(again)
+	q.setAtomicRequest(again)
 	q.timeout = requestTimeout
-	w.send(c, regions[(slices.Index(regions, r.Target)+1)%len(regions)], q)
+	w.sendAndRecord(c, regions[(slices.Index(regions, r.Target)+1)%len(regions)], q)
 }
 
-// hasHandles reports whether r is a batch that claims or releases handles.
-func hasHandles(r *history.Record) bool {
+// batchUsesHandles reports whether r is a batch that claims or releases handles.
+func batchUsesHandles(r *history.Record) bool {
 	return slices.ContainsFunc(r.BatchLines, workload.BatchLine.UsesHandle)
 }
 
 // checkNoReservations checks that no batch has left a handle (unique name) reserved, by reading each from its leader.
 // The check is skipped if a region is permanently lost and has not been force-removed.
 func (w *World) checkNoReservations() error {
-	if len(w.regions()) < max(1, len(topologyOf(w.latestTopology).Regions)) || w.lacksQuorum(w.regions()[0]) {
+	if len(w.regions()) < max(1, len(parseTopologyArgs(w.latestTopologyArgs).Regions)) || w.lacksQuorum(w.regions()[0]) {
 		return nil
 	}
 	at := w.regions()[0]
 	asked := map[string]bool{}
-	for _, r := range slices.Clone(w.record.records) {
+	for _, r := range slices.Clone(w.recorder.records) {
 		for _, l := range r.BatchLines {
 			if !l.UsesHandle() || asked[l.Key] {
 				continue
@@ -80,15 +80,15 @@ func (w *World) checkNoReservations() error {
 	return nil
 }
 
-// decision identifies one claim or release of a handle.
-type decision struct {
+// handleDecision identifies one claim or release of a handle.
+type handleDecision struct {
 	name  string
 	stamp crdt.Stamp
 }
 
 // batchTriggerEvents returns the two-phase commit steps in the log entry, named as the schedule command "when" names
 // them: "reserves" when a leader reserves a handle, "gives" when the coordinator commits, and "yields" when it aborts.
-func (w *World) batchEvents(e *region.Entry) (taken []string) {
+func (w *World) batchTriggerEvents(e *region.Entry) (taken []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {
 		settles = "gives"
@@ -96,8 +96,8 @@ func (w *World) batchEvents(e *region.Entry) (taken []string) {
 	for _, ev := range e.Events {
 		switch {
 		case ev.Kind == region.HandleReserve:
-			taken, w.delegated[decision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
-		case ev.Kind == region.HandleSet && w.delegated[decision{ev.Key, ev.Stamp}]:
+			taken, w.delegatedDecisions[handleDecision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
+		case ev.Kind == region.HandleSet && w.delegatedDecisions[handleDecision{ev.Key, ev.Stamp}]:
 			taken = append(taken, settles)
 		}
 	}

@@ -20,11 +20,11 @@ import (
 // checkAvailability checks that every region eventually serves every client's session, and accepts writes, text edits
 // and claims.
 func (w *World) checkAvailability() error {
-	w.record.running.Wait()
+	w.recorder.pendingRequests.Wait()
 	w.withLock(w.trimClientVectors)
 	for i, name := range w.regions() {
 		for _, who := range slices.Sorted(maps.Keys(w.clients)) {
-			if len(w.clients[who].seen) == 0 {
+			if len(w.clients[who].seenVector) == 0 {
 				continue
 			}
 			if err := w.retryUntilServed(who, name, "read counter a"); err != nil {
@@ -38,14 +38,14 @@ func (w *World) checkAvailability() error {
 		if err := w.retryUntilServed("last", name, write); err != nil {
 			return err
 		}
-		if len(w.regions()) > 1 || len(topologyOf(w.latestTopology).Regions) == 1 { // a region refuses text edits until it has synced with a peer
+		if len(w.regions()) > 1 || len(parseTopologyArgs(w.latestTopologyArgs).Regions) == 1 { // a region refuses text edits until it has synced with a peer
 			if err := w.retryUntilServed("last", name, "splice t 0 0 last"); err != nil {
 				return err
 			}
 		}
 		for n := range 2 {
 			handle := fmt.Sprintf("last%d-%d", i, n)
-			if w.permanentlyLost[topologyOf(w.latestTopology).Handles.Owner(handle)] || w.lacksQuorum(name) {
+			if w.permanentlyLostRegions[parseTopologyArgs(w.latestTopologyArgs).Handles.Owner(handle)] || w.lacksQuorum(name) {
 				continue
 			}
 			if err := w.retryUntilServed("last", name, "claim "+handle+" last"); err != nil {
@@ -60,7 +60,7 @@ func (w *World) checkAvailability() error {
 func (w *World) retryUntilServed(who, region, words string) error {
 	var r history.Record
 	for begun := time.Now(); time.Since(begun) < time.Minute; time.Sleep(time.Second) {
-		if r = w.send(w.client(who), region, parseRequest(strings.Fields(words))); r.Outcome == measure.OK {
+		if r = w.sendAndRecord(w.client(who), region, parseRequest(strings.Fields(words))); r.Outcome == measure.OK {
 			return nil
 		}
 	}
@@ -69,15 +69,15 @@ func (w *World) retryUntilServed(who, region, words string) error {
 
 // readFinalState reads the vectors, ledgers and records of all regions.
 func (w *World) readFinalState() (*audit.FinalState, error) {
-	state := &audit.FinalState{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, LogMayBeTruncated: w.isLost, MaxClockSkew: w.maxExpirySkew(), ReadStart: time.Now(), HasOtherWriters: len(w.people)+len(w.stocks) > 0}
+	state := &audit.FinalState{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, LogMayBeTruncated: w.isLogLost, MaxClockSkew: w.maxExpirySkew(), ReadStart: time.Now(), HasOtherWriters: len(w.dataSubjects)+len(w.stockCheckers) > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
-		t, err := m.database.read()
+		t, err := m.database.readTables()
 		if err != nil {
 			return nil, err
 		}
-		state.Vector, state.Epochs[name] = t.applied(), t.head.Origin.Epoch
-		if state.Ledgers[name], err = m.running.disk.Ledger(context.Background()); err != nil {
+		state.Vector, state.Epochs[name] = t.appliedVector(), t.logHead.Origin.Epoch
+		if state.Ledgers[name], err = m.runningProcess.store.Ledger(context.Background()); err != nil {
 			return nil, err
 		}
 		if err := w.readRecords(state, name); err != nil {
@@ -91,10 +91,10 @@ func (w *World) readFinalState() (*audit.FinalState, error) {
 // checkHistory compares the clients' history with the final state. It must run outside the synctest bubble, because the
 // checker's timeouts need real time.
 func (w *World) checkHistory() error {
-	if w.state == nil {
+	if w.finalState == nil {
 		return nil
 	}
-	report, err := audit.Check(w.history(), w.state, io.Discard)
+	report, err := audit.Check(w.checkableHistory(), w.finalState, io.Discard)
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (w *World) checkHistory() error {
 		return audit.BrokenPromisef(report.Properties[wrong].Name, "%s", b.String())
 	}
 	for _, gone := range report.LostWrites {
-		if log := logOf(&gone.Record); !w.lostLogs[log] {
+		if log := servingLogOf(&gone.Record); !w.lostLogs[log] {
 			return audit.BrokenPromisef("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
 		}
 	}
@@ -113,8 +113,8 @@ func (w *World) checkHistory() error {
 }
 
 // servingLogOf returns the log that the serving region was writing when it sent the recorded response.
-func logOf(r *history.Record) (log crdt.Origin) {
-	for origin, seq := range vectorOf(r.Response) {
+func servingLogOf(r *history.Record) (log crdt.Origin) {
+	for origin, seq := range responseVector(r.Response) {
 		if origin.Region == r.ServedBy && seq > 0 && origin.Epoch > log.Epoch {
 			log = origin
 		}
@@ -126,8 +126,8 @@ func logOf(r *history.Record) (log crdt.Origin) {
 func (w *World) readRecords(state *audit.FinalState, region string) error {
 	asked := map[string]bool{}
 	var records []history.Record
-	for i := range w.record.records {
-		parts, err := w.record.records[i].SplitBatch()
+	for i := range w.recorder.records {
+		parts, err := w.recorder.records[i].SplitBatch()
 		if err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func (w *World) readRecords(state *audit.FinalState, region string) error {
 		if r.Class == workload.Handle {
 			ask = request.ReadHandleLocally(r.Key)
 		}
-		if home := homeOf(r.Key); asked[ask.Path] || home != "" && home != region {
+		if home := pinnedRegionOf(r.Key); asked[ask.Path] || home != "" && home != region {
 			continue
 		}
 		asked[ask.Path] = true

@@ -12,13 +12,13 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// write runs change as a transaction. As in Postgres, the server finishes the transaction even if the connection breaks
+// runTransaction runs change as a transaction. As in Postgres, the server finishes the transaction even if the connection breaks
 // or ctx ends first.
-func (s *session) write(ctx context.Context, c *store.Commit, change func(*tables) error) error {
-	d := s.disk.database
+func (s *writerSession) runTransaction(ctx context.Context, c *store.Commit, change func(*tables) error) error {
+	d := s.store.database
 	broken, ended, result := false, false, error(nil)
-	d.change(func() {
-		if broken = s.broken(); broken {
+	d.updateAndNotify(func() {
+		if broken = s.isDisconnected(); broken {
 			return
 		}
 		s.pendingWrites++
@@ -31,67 +31,67 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 		}
 	})
 	if broken {
-		return errLost
+		return errConnectionLost
 	}
 	go func() {
-		err := d.write(s.restarts, c, change)
-		d.change(func() { s.pendingWrites, ended, result = s.pendingWrites-1, true, err })
+		err := d.runWriterTransaction(s.restartsAtConnect, c, change)
+		d.updateAndNotify(func() { s.pendingWrites, ended, result = s.pendingWrites-1, true, err })
 	}()
-	err := d.wait(ctx, func() bool { broken = s.broken(); return ended || broken })
-	if err != nil || broken || errors.Is(result, errDown) {
+	err := d.waitUntil(ctx, func() bool { broken = s.isDisconnected(); return ended || broken })
+	if err != nil || broken || errors.Is(result, errDatabaseDown) {
 		s.Close()
-		return errLost
+		return errConnectionLost
 	}
 	return result
 }
 
 // checkFence returns region.ErrFenced if another session has committed since this one last read or wrote the log head
 // (I12).
-func (s *session) checkFence(t *tables) error {
-	if t.head.Origin != s.head.Origin || t.head.CommitCount != s.head.CommitCount {
+func (s *writerSession) checkFence(t *tables) error {
+	if t.logHead.Origin != s.logHead.Origin || t.logHead.CommitCount != s.logHead.CommitCount {
 		return region.ErrFenced
 	}
 	return nil
 }
 
 // Commit implements writer.Session.
-func (s *session) Commit(ctx context.Context, c *store.Commit) error {
-	next := s.head
+func (s *writerSession) Commit(ctx context.Context, c *store.Commit) error {
+	next := s.logHead
 	next.MaxPurgedStamp, next.CommitCount = max(next.MaxPurgedStamp, c.MaxPurgedStamp), next.CommitCount+1
 	next.MaxAppliedFormat = max(next.MaxAppliedFormat, c.Rows.NewestAppliedFormat)
 	if c.LocalEntry != nil {
 		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
 	}
 	change := captureChanges(c.Rows, c.LedgerDelta)
-	err := s.write(ctx, c, func(t *tables) error {
+	err := s.runTransaction(ctx, c, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
-		t.head, t.writer = next, s.id
-		maps.Copy(t.positions, c.Positions)
+		t.logHead, t.lastWriterID = next, s.id
+		maps.Copy(t.logPositions, c.Positions)
 		change(t)
 		t.append(c.ReceivedEntries...)
 		if c.LocalEntry != nil {
 			t.append(c.LocalEntry)
 		}
-		s.latest = t
+		s.lastCommittedTables = t
 		return nil
 	})
 	if err == nil {
-		maps.Copy(s.positions, c.Positions)
-		s.advance(next)
+		maps.Copy(s.logPositions, c.Positions)
+		s.advanceLogHead(next)
 	}
 	return err
 }
 
 // ConfirmDurable implements writer.Session.
-func (s *session) ConfirmDurable(ctx context.Context) error {
+func (s *writerSession) ConfirmDurable(ctx context.Context) error {
 	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 }
 
 // BeginEpoch implements writer.Session.
-func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error {
-	old := s.head
+func (s *writerSession) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error {
+	old := s.logHead
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
@@ -101,28 +101,28 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
 	escrowAccount := s.escrowAccount.ForNewLog(next.Origin)
-	err := s.write(ctx, nil, func(t *tables) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
-		t.head, t.writer, t.suspicion, t.identity, t.escrowAccount = next, s.id, suspicion, s.disk.identity, escrowAccount
-		maps.Copy(t.positions, ended)
+		t.logHead, t.lastWriterID, t.rollbackSuspicion, t.databaseInstanceID, t.escrowAccount = next, s.id, suspicion, s.store.instanceID, escrowAccount
+		maps.Copy(t.logPositions, ended)
 		return nil
 	})
 	if err == nil {
-		maps.Copy(s.positions, ended)
-		s.moved, s.suspicion, s.escrowAccount = "", suspicion, escrowAccount
-		s.advance(next)
+		maps.Copy(s.logPositions, ended)
+		s.identityMismatch, s.rollbackSuspicion, s.escrowAccount = "", suspicion, escrowAccount
+		s.advanceLogHead(next)
 	}
 	return err
 }
 
 // SetRollbackSuspicion implements writer.Session.
-func (s *session) SetRollbackSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
-	err := s.write(ctx, nil, func(t *tables) error {
-		t.suspicion = suspicion
+func (s *writerSession) SetRollbackSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error {
+		t.rollbackSuspicion = suspicion
 		if suspicion == region.SuspectRollback {
-			t.vote, t.voteVersion, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
+			t.vote, t.voteVersion, t.databaseInstanceID, t.appliedBeforeRollback = region.Vote{}, 0, -1, nil
 		}
 		for name, p := range t.peers {
 			p.HoldsLogRetention = p.HoldsLogRetention || suspicion == region.SuspectRollback
@@ -131,15 +131,15 @@ func (s *session) SetRollbackSuspicion(ctx context.Context, suspicion region.Rol
 		return s.checkFence(t)
 	})
 	if err == nil {
-		s.suspicion = suspicion
+		s.rollbackSuspicion = suspicion
 	}
 	return err
 }
 
 // SetEscrowVerified implements writer.Session.
-func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
+func (s *writerSession) SetEscrowVerified(ctx context.Context, verified bool) error {
 	escrowAccount := region.EscrowAccount{Name: s.escrowAccount.Name, BalanceVerified: verified}
-	err := s.write(ctx, nil, func(t *tables) error { t.escrowAccount = escrowAccount; return s.checkFence(t) })
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.escrowAccount = escrowAccount; return s.checkFence(t) })
 	if err == nil {
 		s.escrowAccount = escrowAccount
 	}
@@ -147,17 +147,17 @@ func (s *session) SetEscrowVerified(ctx context.Context, verified bool) error {
 }
 
 // SetSyncedWithPeers implements writer.Session.
-func (s *session) SetSyncedWithPeers(ctx context.Context, synced bool) error {
-	err := s.write(ctx, nil, func(t *tables) error { t.synced = synced; return s.checkFence(t) })
+func (s *writerSession) SetSyncedWithPeers(ctx context.Context, synced bool) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.syncedWithPeer = synced; return s.checkFence(t) })
 	if err == nil {
-		s.synced = synced
+		s.syncedWithPeer = synced
 	}
 	return err
 }
 
 // SetMembership implements writer.Session.
-func (s *session) SetMembership(ctx context.Context, world region.World) error {
-	err := s.write(ctx, nil, func(t *tables) error { t.world = world; return nil })
+func (s *writerSession) SetMembership(ctx context.Context, world region.World) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.world = world; return nil })
 	if err == nil {
 		s.world = world
 	}
@@ -165,10 +165,10 @@ func (s *session) SetMembership(ctx context.Context, world region.World) error {
 }
 
 // SetUnsyncedLogsStableUpTo implements writer.Session.
-func (s *session) SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error {
-	err := s.write(ctx, nil, func(t *tables) error { t.stableUnsynced = stable; return nil })
+func (s *writerSession) SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.stableUnsyncedLogs = stable; return nil })
 	if err == nil {
-		s.stableUnsynced = stable
+		s.stableUnsyncedLogs = stable
 	}
 	return err
 }

@@ -14,33 +14,33 @@ import (
 
 // database simulates a region's Postgres server: its stored tables and its current faults.
 type database struct {
-	name    string // the name of the region
-	onEvent func(what string, c *store.Commit)
-	onDrop  func([]*region.Entry)
+	name             string // the name of the region
+	onEvent          func(what string, c *store.Commit)
+	onEntriesDropped func([]*region.Entry)
 
-	mu              sync.Mutex
-	changed         chan struct{} // closed and replaced to wake waiters whenever the database's state changes
-	tables          *tables       // the stored data; nil until the first session creates the tables
-	identity        int           // identifies this database instance; changes when it is destroyed or restored from a dump
-	restarts        int           // incremented by each restart, which aborts running transactions
-	disconnects     int           // incremented when connections are cut, which does not abort running transactions
-	down            bool
-	full            bool
-	stalledUntil    time.Time            // the time until which writes block
-	lockHolder      *session             // the session that holds the region's writer lock
-	deregistered    map[string]bool      // the peers for which the region has at some time stopped retaining its log
-	reregisteredAt  map[string]time.Time // for each de-registered peer, when the region last resumed retaining its log for that peer
-	ranWithoutPeers bool                 // whether all peers were de-registered at some time
+	mu                    sync.Mutex
+	changed               chan struct{} // closed and replaced to wake waiters whenever the database's state changes
+	tables                *tables       // the stored data; nil until the first session creates the tables
+	instanceID            int           // identifies this database instance; changes when it is destroyed or restored from a dump
+	restartCount          int           // incremented by each restart, which aborts running transactions
+	disconnectCount       int           // incremented when connections are cut, which does not abort running transactions
+	down                  bool
+	diskFull              bool
+	stalledUntil          time.Time            // the time until which writes block
+	lockHolder            *writerSession       // the session that holds the region's writer lock
+	everDeregisteredPeers map[string]bool      // the peers for which the region has at some time stopped retaining its log
+	reregisteredAt        map[string]time.Time // for each de-registered peer, when the region last resumed retaining its log for that peer
+	ranWithoutPeers       bool                 // whether all peers were de-registered at some time
 
-	watermarks []region.WriteWatermarks // every completeness watermark that the region has published in the SQL view report.complete
+	publishedWatermarks []region.WriteWatermarks // every completeness watermark that the region has published in the SQL view report.complete
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {
-	return &database{name: name, onEvent: event, changed: make(chan struct{}), deregistered: map[string]bool{}, reregisteredAt: map[string]time.Time{}}
+	return &database{name: name, onEvent: event, changed: make(chan struct{}), everDeregisteredPeers: map[string]bool{}, reregisteredAt: map[string]time.Time{}}
 }
 
 // updateAndNotify calls do with the database locked, and wakes the goroutines in waitUntil.
-func (d *database) change(do func()) {
+func (d *database) updateAndNotify(do func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	do()
@@ -51,8 +51,8 @@ func (d *database) change(do func()) {
 // restart ends all connections and transactions. It calls restore, if not nil, to replace the tables, and leaves the
 // server stopped if down is true.
 func (d *database) restart(down bool, restore func()) {
-	d.change(func() {
-		if d.restarts++; restore != nil {
+	d.updateAndNotify(func() {
+		if d.restartCount++; restore != nil {
 			restore()
 		}
 		d.down = down
@@ -60,7 +60,7 @@ func (d *database) restart(down bool, restore func()) {
 }
 
 // waitUntil blocks until ready returns true or ctx ends. It calls ready with the database locked.
-func (d *database) wait(ctx context.Context, ready func() bool) error {
+func (d *database) waitUntil(ctx context.Context, ready func() bool) error {
 	for {
 		d.mu.Lock()
 		ok, changed := ready(), d.changed
@@ -78,54 +78,54 @@ func (d *database) wait(ctx context.Context, ready func() bool) error {
 
 // stall blocks all writes for the given duration.
 func (d *database) stall(lasts time.Duration) {
-	d.change(func() { d.stalledUntil = time.Now().Add(lasts) })
-	time.AfterFunc(lasts, func() { d.change(func() {}) })
+	d.updateAndNotify(func() { d.stalledUntil = time.Now().Add(lasts) })
+	time.AfterFunc(lasts, func() { d.updateAndNotify(func() {}) })
 }
 
 const (
-	readTime   = 300 * time.Microsecond
-	commitTime = 2 * time.Millisecond
+	readLatency   = 300 * time.Microsecond
+	commitLatency = 2 * time.Millisecond
 )
 
-var errDown = fmt.Errorf("%w: the connection to the database is refused or broken", region.ErrUnavailable)
+var errDatabaseDown = fmt.Errorf("%w: the connection to the database is refused or broken", region.ErrUnavailable)
 
 // diskFullError returns the error that Postgres reports when its disk is full.
 func diskFullError() error {
 	return fmt.Errorf("commit: %w", &pgconn.PgError{Code: "53100", SeverityUnlocalized: "ERROR", Message: "no space left on device"})
 }
 
-// head returns the head of the region's own log.
-func (d *database) head() (h store.LogHead) {
+// logHead returns the head of the region's own log.
+func (d *database) logHead() (h store.LogHead) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tables != nil {
-		h = d.tables.head
+		h = d.tables.logHead
 	}
 	return h
 }
 
-// current returns the tables without simulated latency or faults. It returns nil for a new database.
-func (d *database) current() *tables {
+// currentTables returns the tables without simulated latency or faults. It returns nil for a new database.
+func (d *database) currentTables() *tables {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.tables
 }
 
-// read returns the tables after the simulated latency of a query, or an error if the server is down.
-func (d *database) read() (*tables, error) {
-	time.Sleep(readTime)
+// readTables returns the tables after the simulated latency of a query, or an error if the server is down.
+func (d *database) readTables() (*tables, error) {
+	time.Sleep(readLatency)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.down || d.tables == nil {
-		return nil, errDown
+		return nil, errDatabaseDown
 	}
 	return d.tables, nil
 }
 
 // runWriterTransaction runs change as a transaction with simulated latency, and fires the trigger events before and
 // after the commit. The parameter run is the server's restart count when the session connected.
-func (d *database) write(run int, c *store.Commit, change func(*tables) error) error {
-	time.Sleep(commitTime)
+func (d *database) runWriterTransaction(run int, c *store.Commit, change func(*tables) error) error {
+	time.Sleep(commitLatency)
 	d.onEvent("commits", c)
 	err := d.transact(run, change)
 	if err == nil {
@@ -137,12 +137,12 @@ func (d *database) write(run int, c *store.Commit, change func(*tables) error) e
 // transact waits until the database is not stalled, and applies change atomically. It fails if the server has restarted
 // or the disk is full.
 func (d *database) transact(run int, change func(*tables) error) (err error) {
-	_ = d.wait(context.Background(), func() bool { return d.restarts != run || !time.Now().Before(d.stalledUntil) })
-	d.change(func() {
+	_ = d.waitUntil(context.Background(), func() bool { return d.restartCount != run || !time.Now().Before(d.stalledUntil) })
+	d.updateAndNotify(func() {
 		switch {
-		case d.restarts != run:
-			err = errDown
-		case d.full:
+		case d.restartCount != run:
+			err = errDatabaseDown
+		case d.diskFull:
 			err = diskFullError()
 		default:
 			next := d.tables.clone()

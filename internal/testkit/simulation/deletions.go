@@ -12,92 +12,92 @@ import (
 
 // deletionGenerator builds schedules in which records are deleted, are written again, and expire.
 type deletionGenerator struct {
-	*generator
-	key         string   // the key of the records in the current scenario
-	classes     []string // the data classes, such as "counter", that have a record under recordKey
-	removal     string   // "remove" if random writes may remove tags; "" if they only add tags
-	skewsClocks bool     // whether the schedule skews clocks instead of losing disks; with both faults, convergence is not guaranteed
+	*scheduleGenerator
+	recordKey      string   // the key of the records in the current scenario
+	recordClasses  []string // the data classes, such as "counter", that have a record under recordKey
+	tagRemovalVerb string   // "remove" if random writes may remove tags; "" if they only add tags
+	skewsClocks    bool     // whether the schedule skews clocks instead of losing disks; with both faults, convergence is not guaranteed
 }
 
-// Deletions returns a schedule in which deletions and expiries race with writes and with each other, and some regions
+// DeletionSchedule returns a schedule in which deletions and expiries race with writes and with each other, and some regions
 // miss them.
-func Deletions(seed uint64) []Step {
-	g := &deletionGenerator{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, removal: "remove"}
+func DeletionSchedule(seed uint64) []Step {
+	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, tagRemovalVerb: "remove"}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
-	g.victim, g.partner, g.skewsClocks = g.regions[0], g.regions[1], g.chanceInTen(3)
+	g.victim, g.victimsPeer, g.skewsClocks = g.regions[0], g.regions[1], g.chanceInTen(3)
 	all := strings.Join(g.regions, ",")
-	g.topologyArgs = []string{all, all, "6", g.pick(longPeerAge, longPeerAge, longPeerAge, "12s")}
+	g.topologyArgs = []string{all, all, "6", g.pick(longPeerRetention, longPeerRetention, longPeerRetention, "12s")}
 	for _, name := range g.regions {
-		g.add("configure %s %s", name, strings.Join(g.topologyArgs, " "))
-		g.pause(10, 500)
+		g.addStep("configure %s %s", name, strings.Join(g.topologyArgs, " "))
+		g.pauseRandomly(10, 500)
 	}
 	g.now += 2 * time.Second
 	for range 1 + g.IntN(2) {
-		g.scenario()
+		g.addScenario()
 	}
 	return g.steps
 }
 
-// scenario writes some records, runs one random fault pattern on them, heals the network, and accesses them again.
-func (g *deletionGenerator) scenario() {
-	if g.key == "" || g.chanceInTen(6) {
+// addScenario writes some records, runs one random fault pattern on them, heals the network, and accesses them again.
+func (g *deletionGenerator) addScenario() {
+	if g.recordKey == "" || g.chanceInTen(6) {
 		g.nextID++
-		g.key, g.classes = fmt.Sprint("m", g.nextID), workload.ClassNames(workload.MergeableClasses())
-		g.Shuffle(len(g.classes), func(i, j int) { g.classes[i], g.classes[j] = g.classes[j], g.classes[i] })
-		g.classes = g.classes[:2+g.IntN(3)]
+		g.recordKey, g.recordClasses = fmt.Sprint("m", g.nextID), workload.ClassNames(workload.MergeableClasses())
+		g.Shuffle(len(g.recordClasses), func(i, j int) { g.recordClasses[i], g.recordClasses[j] = g.recordClasses[j], g.recordClasses[i] })
+		g.recordClasses = g.recordClasses[:2+g.IntN(3)]
 	}
 	for range 1 + g.IntN(3) {
-		g.write(g.randomRegion(), "")
+		g.writeRecords(g.randomRegion(), "")
 	}
 	if g.chanceInTen(3) {
-		g.widen(g.randomRegion())
+		g.addManyRows(g.randomRegion())
 	}
-	g.pause(500)
-	scenes := []func(){g.race, g.race, g.expireWithExtension, g.expireWithExtension, g.restoreBeforeDeletion, g.raceWithExpiry, g.raceWithExpiry, g.rateLimit, g.rateLimit, g.raceWithExpiringDeletion}
-	if g.topologyArgs[3] != longPeerAge {
-		scenes = append(scenes, slices.Repeat([]func(){g.rejoin}, 8)...)
+	g.pauseRandomly(500)
+	scenes := []func(){g.raceDeletionsWithWrites, g.raceDeletionsWithWrites, g.raceExpiryWithExtension, g.raceExpiryWithExtension, g.restoreBeforeDeletion, g.raceWithExpiry, g.raceWithExpiry, g.addRateLimiterWorkload, g.addRateLimiterWorkload, g.raceDeletionOfTTLRecords}
+	if g.topologyArgs[3] != longPeerRetention {
+		scenes = append(scenes, slices.Repeat([]func(){g.forceMutualSnapshots}, 8)...)
 	}
 	scenes[g.IntN(len(scenes))]()
-	g.add("heal")
+	g.addStep("heal")
 	g.endOutage()
-	g.pause(300, 3000, 30000)
+	g.pauseRandomly(300, 3000, 30000)
 	g.readRecords(g.randomRegion())
 	if g.chanceInTen(5) {
-		g.write(g.randomRegion(), g.pick("", "if"))
+		g.writeRecords(g.randomRegion(), g.pick("", "if"))
 	}
-	g.pause(1000)
+	g.pauseRandomly(1000)
 }
 
-// race adds concurrent deletions and writes during a partition, which may last longer than tombstones are usually kept.
-func (g *deletionGenerator) race() {
-	g.separate()
+// raceDeletionsWithWrites adds concurrent deletions and writes during a partition, which may last longer than tombstones are usually kept.
+func (g *deletionGenerator) raceDeletionsWithWrites() {
+	g.partitionVictim()
 	g.skewClock()
-	g.mixedRequests()
+	g.addMixedRequests()
 	if g.chanceInTen(4) {
-		g.triggeredFault()
-		g.add("heal %s %s", g.victim, g.partner)
+		g.addTriggeredFault()
+		g.addStep("heal %s %s", g.victim, g.victimsPeer)
 	}
-	g.pause(300, 3000, 40000)
-	g.mixedRequests()
+	g.pauseRandomly(300, 3000, 40000)
+	g.addMixedRequests()
 	if g.chanceInTen(4) {
 		g.crashVictim()
-		g.mixedRequests()
+		g.addMixedRequests()
 	}
 	g.resetClocks()
 }
 
 // partitionVictim schedules one of three network faults for the victim region: a full partition, a block of its
 // incoming data, or a fault chosen by isolateVictim.
-func (g *deletionGenerator) separate() {
+func (g *deletionGenerator) partitionVictim() {
 	switch g.IntN(4) {
 	case 0, 1:
-		g.add("partition %s %s", g.victim, g.pick("", string(blackhole)))
+		g.addStep("partition %s %s", g.victim, g.pick("", string(blackhole)))
 	case 2:
 		for _, name := range g.regions[1:] {
-			g.add("partition %s>%s", name, g.victim)
+			g.addStep("partition %s>%s", name, g.victim)
 		}
 	default:
-		g.isolate()
+		g.isolateVictim()
 	}
 }
 
@@ -105,107 +105,107 @@ func (g *deletionGenerator) separate() {
 // garbage-collected. The victim then writes while it is partitioned.
 func (g *deletionGenerator) restoreBeforeDeletion() {
 	if g.skewsClocks {
-		g.race()
+		g.raceDeletionsWithWrites()
 		return
 	}
-	g.add("copy %s", g.victim)
+	g.addStep("copy %s", g.victim)
 	g.deleteRecords(g.randomRegion())
 	g.now += []time.Duration{time.Second, 35 * time.Second, 35 * time.Second}[g.IntN(3)]
-	g.add("partition %s", g.victim)
-	g.add("restore %s %s", g.victim, g.pick("database", "dump", "machine", "machine"))
+	g.addStep("partition %s", g.victim)
+	g.addStep("restore %s %s", g.victim, g.pick("database", "dump", "machine", "machine"))
 	g.now += 7 * time.Second
-	g.write(g.victim, "")
+	g.writeRecords(g.victim, "")
 	if g.chanceInTen(6) {
-		g.mixedRequests()
+		g.addMixedRequests()
 	}
 	if g.chanceInTen(3) {
-		g.add("heal %s %s", g.victim, g.partner)
-		g.pause(300, 3000)
-		g.mixedRequests()
+		g.addStep("heal %s %s", g.victim, g.victimsPeer)
+		g.pauseRandomly(300, 3000)
+		g.addMixedRequests()
 	}
 }
 
 // forceMutualSnapshots partitions the victim region for so long that each side must catch up from the other side's
 // snapshot. Either side may still have the tombstones of deletions, or may have garbage-collected them.
-func (g *deletionGenerator) rejoin() {
+func (g *deletionGenerator) forceMutualSnapshots() {
 	if g.chanceInTen(3) {
 		g.deleteRecords(g.randomRegion())
-		g.pause(300, 15000)
+		g.pauseRandomly(300, 15000)
 	}
-	g.add("partition %s", g.victim)
-	g.mixedRequests()
+	g.addStep("partition %s", g.victim)
+	g.addMixedRequests()
 	for range 20 {
-		g.add("ask w%s %s incr a 1", g.partner, g.partner)
-		g.add("ask w%s %s incr a 1", g.victim, g.victim)
+		g.addStep("ask w%s %s incr a 1", g.victimsPeer, g.victimsPeer)
+		g.addStep("ask w%s %s incr a 1", g.victim, g.victim)
 		g.now += 20 * time.Millisecond
 	}
 	g.now += 25 * time.Second
 	if g.chanceInTen(5) {
-		g.mixedRequests()
+		g.addMixedRequests()
 	}
-	g.pause(300, 30000)
+	g.pauseRandomly(300, 30000)
 }
 
 // raceExpiryWithExtension sets an expiry on the records, and usually extends it during a partition. The region that set
 // the expiry may then learn of the extension only after the expiry has passed.
-func (g *deletionGenerator) expireWithExtension() {
+func (g *deletionGenerator) raceExpiryWithExtension() {
 	end := g.now + time.Duration(4+g.IntN(4))*time.Second
 	setter := g.randomRegion()
-	g.write(setter, fmt.Sprint("until=", end))
+	g.writeRecords(setter, fmt.Sprint("until=", end))
 	if g.chanceInTen(1) {
-		g.write(g.randomRegion(), fmt.Sprint("until=", end+time.Duration(g.IntN(2))*time.Second))
+		g.writeRecords(g.randomRegion(), fmt.Sprint("until=", end+time.Duration(g.IntN(2))*time.Second))
 	}
 	g.now += 500 * time.Millisecond
 	if g.chanceInTen(8) {
-		g.add("partition %s", g.pick(setter, g.randomRegion()))
+		g.addStep("partition %s", g.pick(setter, g.randomRegion()))
 	}
 	g.skewClock()
 	if g.chanceInTen(7) {
-		g.pause(500, 500, 6000)
-		g.write(g.randomRegion(), g.pick("", "if ")+g.pick("until=never", "until=9000h", fmt.Sprint("until=", end+20*time.Second)))
+		g.pauseRandomly(500, 500, 6000)
+		g.writeRecords(g.randomRegion(), g.pick("", "if ")+g.pick("until=never", "until=9000h", fmt.Sprint("until=", end+20*time.Second)))
 	}
 	g.readRecords(g.randomRegion())
 	g.now = max(g.now, end+time.Duration(g.IntN(3000)-500)*time.Millisecond)
-	g.afterExpiry()
+	g.addRequestsAfterExpiry()
 	g.resetClocks()
 }
 
-// afterExpiry adds writes, reads and possibly a crash after the records have expired.
-func (g *deletionGenerator) afterExpiry() {
+// addRequestsAfterExpiry adds writes, reads and possibly a crash after the records have expired.
+func (g *deletionGenerator) addRequestsAfterExpiry() {
 	for range g.IntN(3) {
-		g.write(g.randomRegion(), g.pick("", "", "if"))
-		g.pause(100, 2000)
+		g.writeRecords(g.randomRegion(), g.pick("", "", "if"))
+		g.pauseRandomly(100, 2000)
 	}
 	if g.chanceInTen(2) {
 		g.crashVictim()
 	}
-	g.pause(3000, 10000, 40000)
+	g.pauseRandomly(3000, 10000, 40000)
 	g.readRecords(g.randomRegion())
 }
 
 // crashVictim restarts the victim, possibly with empty disks.
 func (g *deletionGenerator) crashVictim() {
 	if g.skewsClocks || g.chanceInTen(5) {
-		g.add("kill %s", g.victim)
+		g.addStep("kill %s", g.victim)
 	} else {
-		g.add("destroy %s", g.victim)
+		g.addStep("destroy %s", g.victim)
 	}
-	g.pause(50, 1500)
-	g.add("start %s", g.victim)
-	g.pause(1500, 8000, 8000)
+	g.pauseRandomly(50, 1500)
+	g.addStep("start %s", g.victim)
+	g.pauseRandomly(1500, 8000, 8000)
 }
 
 // skewClock skews the clock of a random region if the schedule allows that. resetClocks undoes it.
 func (g *deletionGenerator) skewClock() {
 	if g.skewsClocks {
-		g.add("skew %s %s", g.randomRegion(), g.pick("1h", "-1h", "3s", "-3s", "200ms"))
+		g.addStep("skew %s %s", g.randomRegion(), g.pick("1h", "-1h", "3s", "-3s", "200ms"))
 	}
 }
 
 func (g *deletionGenerator) resetClocks() {
 	for _, name := range g.regions {
 		if g.skewsClocks {
-			g.add("skew %s 0s", name)
+			g.addStep("skew %s 0s", name)
 		}
 	}
 }

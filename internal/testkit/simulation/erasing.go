@@ -12,29 +12,29 @@ import (
 // WithErasures adds writes of personal data and their erasures to the schedule base. Most are placed just before or
 // after one of its steps.
 func WithErasures(seed uint64, base []Step) []Step {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 6)), regions: strings.Split(base[0].Words[2], ",")}
+	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 6)), regions: strings.Split(base[0].Words[2], ",")}
 	for n := range 1 + g.IntN(3) {
 		name := fmt.Sprint("person", n)
 		for range 2 + g.IntN(4) {
-			g.now = g.timeNear(base)
-			g.writePerson(name)
+			g.now = g.randomTimeNearStep(base)
+			g.writePersonalData(name)
 		}
-		g.now = g.timeNear(base)
-		g.add("erase %s %s", g.pick(g.regions...), name)
+		g.now = g.randomTimeNearStep(base)
+		g.addStep("erase %s %s", g.pick(g.regions...), name)
 		if g.chanceInTen(3) {
 			at := g.pick(g.regions...)
-			g.add("when %s erases %s %s", at, g.pick("sever", "partition", "kill"), at)
+			g.addStep("when %s erases %s %s", at, g.pick("sever", "partition", "kill"), at)
 		}
 		for range 1 + g.IntN(5) {
-			g.pause(100, 2000, 8000)
-			g.writePerson(name)
+			g.pauseRandomly(100, 2000, 8000)
+			g.writePersonalData(name)
 		}
 	}
 	return mergeSteps(base, g.steps)
 }
 
-// timeNear returns a random time within two seconds of one of steps.
-func (g *generator) timeNear(steps []Step) time.Duration {
+// randomTimeNearStep returns a random time within two seconds of one of steps.
+func (g *scheduleGenerator) randomTimeNearStep(steps []Step) time.Duration {
 	return max(0, steps[g.IntN(len(steps))].At+time.Duration(g.IntN(4000)-2000)*time.Millisecond)
 }
 
@@ -53,13 +53,13 @@ func mergeSteps(base, more []Step) []Step {
 	return steps
 }
 
-// writePerson adds writes of the named person's data in random regions, some of them concurrent.
-func (g *generator) writePerson(name string) {
+// writePersonalData adds writes of the named person's data in random regions, some of them concurrent.
+func (g *scheduleGenerator) writePersonalData(name string) {
 	for range 1 + g.IntN(3) {
 		what := g.pick("profile", "profile", "prefs", "prefs", "unset", "counter", "tags", "text", "delete", "cart", "claim", "claim", "release", "batch")
 		for range 1 + g.IntN(2) {
-			g.add("tell %s %s %s", g.pick(g.regions...), name, what)
+			g.addStep("tell %s %s %s", g.pick(g.regions...), name, what)
 		}
-		g.pause(5, 300)
+		g.pauseRandomly(5, 300)
 	}
 }

@@ -5,65 +5,65 @@ import (
 	"time"
 )
 
-// endOutage ends the outage that blockStorage began. It may first wait so that other regions have time to react to the
+// endOutage ends the outage that storageOutageCommand began. It may first wait so that other regions have time to react to the
 // outage.
-func (g *generator) endOutage() {
+func (g *scheduleGenerator) endOutage() {
 	if g.outageSeconds > 10 && g.chanceInTen(7) {
 		g.now += time.Duration(g.outageSeconds-6) * time.Second
 	}
 	if g.repairCommand != "" {
-		g.add("%s", g.repairCommand)
+		g.addStep("%s", g.repairCommand)
 	}
 	g.outageSeconds, g.repairCommand = 0, ""
 }
 
 // isolateVictim usually partitions the victim region from all regions but one peer. Otherwise it cuts or slows down
 // other links, or stalls the victim's stream.
-func (g *generator) isolate() {
+func (g *scheduleGenerator) isolateVictim() {
 	how := g.pick("", "", "", string(blackhole))
 	if (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5) { // partition the victim and one peer together from all other regions
 		for _, name := range g.regions[2:] {
-			g.add("partition %s %s %s", g.victim, name, how)
-			g.add("partition %s %s %s", g.partner, name, how)
+			g.addStep("partition %s %s %s", g.victim, name, how)
+			g.addStep("partition %s %s %s", g.victimsPeer, name, how)
 		}
 		return
 	}
 	switch g.IntN(10) {
 	case 0:
-		g.add("partition %s>%s %s", g.victim, g.randomPeer(), how)
+		g.addStep("partition %s>%s %s", g.victim, g.randomPeer(), how)
 	case 1:
-		g.add("partition %s %s", g.randomPeer(), how)
+		g.addStep("partition %s %s", g.randomPeer(), how)
 	case 2: // no fault
 	case 3:
-		g.add("latency %s %s %ds", g.victim, g.randomPeer(), 1+g.IntN(8))
+		g.addStep("latency %s %s %ds", g.victim, g.randomPeer(), 1+g.IntN(8))
 	case 4, 5: // delay the victim's log entries, but not its status reports
-		g.add("stall stream-%s %ds", g.victim, 1+g.IntN(20))
+		g.addStep("stall stream-%s %ds", g.victim, 1+g.IntN(20))
 	default:
 		for _, name := range g.regions[2:] {
-			g.add("partition %s %s %s", g.victim, name, how)
+			g.addStep("partition %s %s %s", g.victim, name, how)
 		}
 	}
 }
 
 // addTriggeredFault schedules a fault that is injected as soon as a region commits or sends a status report.
-func (g *generator) triggeredFault() {
-	at, when := g.partner, g.pick("commits of "+g.victim, "commits of "+g.victim, "commits of "+g.victim, "committed of "+g.victim, "reports")
+func (g *scheduleGenerator) addTriggeredFault() {
+	at, when := g.victimsPeer, g.pick("commits of "+g.victim, "commits of "+g.victim, "commits of "+g.victim, "committed of "+g.victim, "reports")
 	if g.chanceInTen(3) {
 		at, when = g.victim, g.pick("commits", "committed", "reports")
 	}
 	if at == g.victim && g.chanceInTen(4) {
-		g.add("when %s %s restore %s database", at, when, at)
+		g.addStep("when %s %s restore %s database", at, when, at)
 		return
 	}
 	then := g.pick("sever "+at, "partition "+at, "heal")
 	if g.chanceInTen(8) {
-		then = g.blockStorage(at)
+		then = g.storageOutageCommand(at)
 	}
-	g.add("when %s %s %s", at, when, then)
+	g.addStep("when %s %s %s", at, when, then)
 }
 
 // storageOutageCommand returns a command that prevents the given region from storing anything for a while.
-func (g *generator) blockStorage(at string) string {
+func (g *scheduleGenerator) storageOutageCommand(at string) string {
 	g.outageSeconds = 1 + g.IntN(40)
 	switch g.IntN(7) {
 	case 0:
@@ -81,61 +81,61 @@ func (g *generator) blockStorage(at string) string {
 
 // addMainFault schedules the principal fault of one round of the schedule, such as a disk loss, a restore, a restart or
 // a membership change.
-func (g *generator) mainFault() {
+func (g *scheduleGenerator) addMainFault() {
 	kind := g.IntN(11)
 	switch {
 	case (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5):
 		kind = 7
-	case g.topologyArgs[3] != longPeerAge && g.chanceInTen(3):
+	case g.topologyArgs[3] != longPeerRetention && g.chanceInTen(3):
 		kind = 11
 	}
 	switch kind {
 	case 0, 1, 2:
-		g.add("destroy %s", g.victim)
+		g.addStep("destroy %s", g.victim)
 		g.victimDown = true
 	case 3, 4, 5:
-		g.add("restore %s %s", g.victim, g.pick("database", "dump", "machine", "machine"))
-		g.randomRequests(4)
-		g.reads(g.victim, "handle h0", "handle h1", "handle h2", "handle h3")
+		g.addStep("restore %s %s", g.victim, g.pick("database", "dump", "machine", "machine"))
+		g.addRandomRequests(4)
+		g.addReads(g.victim, "handle h0", "handle h1", "handle h2", "handle h3")
 	case 6:
-		g.restart(g.pick(g.victim, g.randomPeer()))
+		g.restartRegion(g.pick(g.victim, g.randomPeer()))
 	case 7, 8:
 		if g.chanceInTen(3) || len(g.regions) > 3 {
-			g.add("destroy %s", g.victim)
+			g.addStep("destroy %s", g.victim)
 			g.victimDown = true
 		}
 		g.reconfigure()
 	case 10:
-		g.handleFailover()
+		g.forceHandleFailover()
 	case 11:
-		g.forceSnapshot(g.pick(g.regions...))
+		g.forceSnapshotInstall(g.pick(g.regions...))
 	default:
-		g.add("skew %s %s", g.victim, g.pick("1h", "-1h", "3s"))
-		g.randomRequests(2)
-		g.add("skew %s 0s", g.victim)
+		g.addStep("skew %s %s", g.victim, g.pick("1h", "-1h", "3s"))
+		g.addRandomRequests(2)
+		g.addStep("skew %s 0s", g.victim)
 	}
 }
 
 // restartRegion kills the given region while the others write, and restarts it, possibly with a stalled database.
-func (g *generator) restart(at string) {
-	g.add("kill %s", at)
+func (g *scheduleGenerator) restartRegion(at string) {
+	g.addStep("kill %s", at)
 	if g.chanceInTen(5) {
-		g.add("heal")
+		g.addStep("heal")
 	}
-	g.randomRequests(4)
-	g.pause(300, 3000)
+	g.addRandomRequests(4)
+	g.pauseRandomly(300, 3000)
 	if g.chanceInTen(5) {
-		g.add("when %s commits of %s stall %s 2s", at, g.randomPeer(), at)
+		g.addStep("when %s commits of %s stall %s 2s", at, g.randomPeer(), at)
 	}
-	g.add("start %s", at)
-	g.reads(at, "counter a")
+	g.addStep("start %s", at)
+	g.addReads(at, "counter a")
 }
 
 // addReads schedules reads of keys in the given region, to observe what the region shows as soon as it serves.
-func (g *generator) reads(at string, keys ...string) {
+func (g *scheduleGenerator) addReads(at string, keys ...string) {
 	for range 8 {
 		g.nextID++
-		g.add("ask r%d %s read %s", g.nextID, at, g.pick(keys...))
-		g.pause(200)
+		g.addStep("ask r%d %s read %s", g.nextID, at, g.pick(keys...))
+		g.pauseRandomly(200)
 	}
 }

@@ -19,19 +19,19 @@ import (
 // recoveryTimeout is how long the regions may take to serve and converge after all faults have ended.
 const recoveryTimeout = 2 * time.Minute
 
-// finish repairs all faults, runs the final checks, and reads the regions' final state.
-func (w *World) finish() (err error) {
-	if w.latestTopology == nil {
+// runFinalChecks repairs all faults, runs the final checks, and reads the regions' final state.
+func (w *World) runFinalChecks() (err error) {
+	if w.latestTopologyArgs == nil {
 		return nil
 	}
 	w.withLock(w.repairAll)
-	if err := w.converge(); err != nil {
+	if err := w.awaitConvergence(); err != nil {
 		return err
 	}
 	if err := w.checkAvailability(); err != nil {
 		return err
 	}
-	w.record.running.Wait()
+	w.recorder.pendingRequests.Wait()
 	if err := w.checkTombstonesCollected(); err != nil {
 		return err
 	}
@@ -41,18 +41,18 @@ func (w *World) finish() (err error) {
 	if err := w.checkErasures(); err != nil {
 		return err
 	}
-	if err := cmp.Or(w.converge(), w.firstViolation()); err != nil {
+	if err := cmp.Or(w.awaitConvergence(), w.firstViolation()); err != nil {
 		return err
 	}
-	for begun := time.Now(); w.whyNotElected() != ""; time.Sleep(500 * time.Millisecond) {
+	for begun := time.Now(); w.whyElectionUnsettled() != ""; time.Sleep(500 * time.Millisecond) {
 		if time.Since(begun) > recoveryTimeout {
-			return audit.BrokenPromisef("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyNotElected())
+			return audit.BrokenPromisef("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyElectionUnsettled())
 		}
 	}
-	if err := cmp.Or(w.firstViolation(), w.checkCompleteness()); err != nil {
+	if err := cmp.Or(w.firstViolation(), w.checkCompletenessWatermarks()); err != nil {
 		return err
 	}
-	w.state, err = w.readFinalState()
+	w.finalState, err = w.readFinalState()
 	return err
 }
 
@@ -60,55 +60,55 @@ func (w *World) finish() (err error) {
 // that it omits are decommissioned.
 func (w *World) repairAll() {
 	w.triggers = nil
-	w.heal(nil)
+	w.healLinks(nil)
 	// While a region is being decommissioned, no destroyed region is left permanently lost. It restarts with empty
 	// disks instead, because decommissioning needs a quorum of the remaining regions.
-	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.leaving && !m.left && m.running != nil })
+	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.decommissioning && !m.decommissioned && m.runningProcess != nil })
 	for _, name := range w.regions() {
-		w.permanentlyLost[name] = w.machine(name).destroyed() && w.latestTopology[3] != longPeerAge && !leaves
+		w.permanentlyLostRegions[name] = w.machine(name).isDestroyed() && w.latestTopologyArgs[3] != longPeerRetention && !leaves
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.machines)) {
 		m := w.machines[name]
-		if !slices.Contains(w.regions(), name) && !w.canLeave(m) {
-			if !m.left {
+		if !slices.Contains(w.regions(), name) && !w.canDecommission(m) {
+			if !m.decommissioned {
 				w.noteDiskLoss(m, true)
 			}
 			m.stop()
 			continue
 		}
-		m.skew.Store(0)
+		m.clockSkew.Store(0)
 		d := m.database
-		d.change(func() { d.down, d.full, d.stalledUntil = false, false, time.Time{} })
+		d.updateAndNotify(func() { d.down, d.diskFull, d.stalledUntil = false, false, time.Time{} })
 		if m.topology != nil {
 			m.start()
 		}
 	}
-	if m := w.witness; m != nil && topologyOf(w.latestTopology).Witness == nil {
+	if m := w.witness; m != nil && parseTopologyArgs(w.latestTopologyArgs).Witness == nil {
 		m.stop()
-	} else if topologyOf(w.latestTopology).Witness != nil {
+	} else if parseTopologyArgs(w.latestTopologyArgs).Witness != nil {
 		m := w.witnessMachine()
-		m.skew.Store(0)
+		m.clockSkew.Store(0)
 		if m.topology == nil {
-			m.topology = topologyOf(w.latestTopology)
+			m.topology = parseTopologyArgs(w.latestTopologyArgs)
 		}
 		m.start()
 		if !w.hasLatestTopology(m) {
-			w.change(append([]string{region.Witness}, w.latestTopology...))
+			w.changeTopologyLive(append([]string{region.Witness}, w.latestTopologyArgs...))
 		}
 	}
 	for _, name := range w.regions() {
 		if m := w.machine(name); m.topology == nil {
-			w.configure(append([]string{name}, w.latestTopology...))
-		} else if !w.hasLatestTopology(m) || m.leaving {
-			w.change(append([]string{name}, w.latestTopology...))
+			w.restartWithTopology(append([]string{name}, w.latestTopologyArgs...))
+		} else if !w.hasLatestTopology(m) || m.decommissioning {
+			w.changeTopologyLive(append([]string{name}, w.latestTopologyArgs...))
 		}
 	}
 }
 
 // whyElectionUnsettled describes how the elected membership or the leaders of the handle shards differ from
 // topology.yaml. It returns "" if all regions agree with the file, or if no election is possible.
-func (w *World) whyNotElected() string {
-	world := topologyOf(w.latestTopology).World()
+func (w *World) whyElectionUnsettled() string {
+	world := parseTopologyArgs(w.latestTopologyArgs).World()
 	if len(world.Voters()) < 3 || len(w.regions()) < len(world.Regions) {
 		return ""
 	}
@@ -133,16 +133,16 @@ func (w *World) whyNotElected() string {
 
 // hasLatestTopology reports whether m has the latest topology.yaml.
 func (w *World) hasLatestTopology(m *machine) bool {
-	return m.topology.World().Digest == topologyOf(w.latestTopology).World().Digest
+	return m.topology.World().Digest == parseTopologyArgs(w.latestTopologyArgs).World().Digest
 }
 
 // regions returns the regions of the latest topology.yaml that are not permanently lost.
 func (w *World) regions() []string {
-	return slices.DeleteFunc(strings.Split(w.latestTopology[0], ","), func(name string) bool { return w.permanentlyLost[name] })
+	return slices.DeleteFunc(strings.Split(w.latestTopologyArgs[0], ","), func(name string) bool { return w.permanentlyLostRegions[name] })
 }
 
-// converge waits until all regions are ready and have the same version vector.
-func (w *World) converge() error {
+// awaitConvergence waits until all regions are ready and have the same version vector.
+func (w *World) awaitConvergence() error {
 	why := ""
 	for begun := time.Now(); time.Since(begun) < recoveryTimeout; time.Sleep(500 * time.Millisecond) {
 		if why = w.whyNotConverged(); why == "" {
@@ -162,11 +162,11 @@ func (w *World) whyNotConverged() string {
 		if err := w.getJSON(name, "/readyz", nil); err != nil {
 			return err.Error()
 		}
-		t, err := w.machines[name].database.read()
+		t, err := w.machines[name].database.readTables()
 		if err != nil {
 			return name + ": " + err.Error()
 		}
-		if next = t.applied(); first == nil {
+		if next = t.appliedVector(); first == nil {
 			first = next
 		}
 		if !next.Covers(first) || !first.Covers(next) {
@@ -199,7 +199,7 @@ func eventually(timeout time.Duration, check func() error) error {
 
 // recordViolation records that the guarantee named promise was violated, unless an earlier violation is recorded. The
 // caller must hold w.mu.
-func (w *World) fail(promise, format string, args ...any) {
+func (w *World) recordViolation(promise, format string, args ...any) {
 	w.violation = cmp.Or(w.violation, audit.BrokenPromisef(promise, format, args...))
 }
 

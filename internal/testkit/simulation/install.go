@@ -13,13 +13,13 @@ import (
 
 // snapshotInstall implements writer.SnapshotInstallTx. It collects the changes of a snapshot and commits them in one transaction.
 type snapshotInstall struct {
-	session *session
+	session *writerSession
 	changes []func(*tables)
 }
 
 // BeginInstall implements writer.Session.
-func (s *session) BeginInstall(context.Context) (writer.SnapshotInstallTx, error) {
-	t, err := s.read()
+func (s *writerSession) BeginInstall(context.Context) (writer.SnapshotInstallTx, error) {
+	t, err := s.readTables()
 	if err == nil {
 		err = s.checkFence(t)
 	}
@@ -45,29 +45,29 @@ func (j *snapshotInstall) StoreEntries(_ context.Context, entries []*region.Entr
 // so that the log has no gap.
 func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
-	next := s.head
+	next := s.logHead
 	next.MaxPurgedStamp, next.CommitCount = floor, next.CommitCount+1
-	err := s.write(ctx, &store.Commit{Positions: logs}, func(t *tables) error {
+	err := s.runTransaction(ctx, &store.Commit{Positions: logs}, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
 		for log, p := range logs {
-			if stored := s.positions[log].Stored; p.Applied > stored && stored > 0 {
+			if stored := s.logPositions[log].Stored; p.Applied > stored && stored > 0 {
 				delete(t.entries, log)
 			}
 		}
-		t.head, t.writer = next, s.id
-		maps.Copy(t.positions, logs)
+		t.logHead, t.lastWriterID = next, s.id
+		maps.Copy(t.logPositions, logs)
 		for _, change := range changes {
 			change(t)
 		}
-		t.balanceLedger(s.head.Origin.Region)
-		s.latest, next.MaxAppliedFormat = t, t.head.MaxAppliedFormat
+		t.balanceLedger(s.logHead.Origin.Region)
+		s.lastCommittedTables, next.MaxAppliedFormat = t, t.logHead.MaxAppliedFormat
 		return nil
 	})
 	if err == nil {
-		maps.Copy(s.positions, logs)
-		s.advance(next)
+		maps.Copy(s.logPositions, logs)
+		s.advanceLogHead(next)
 	}
 	return err
 }

@@ -13,31 +13,31 @@ import (
 func (w *World) checkSeqReuse(e *region.Entry) {
 	w.commitTimes[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
 	at := region.Position{Origin: e.Origin, Seq: e.Seq}
-	was, used := w.checksums[at]
-	w.checksums[at] = e.Checksum
+	was, used := w.entryChecksums[at]
+	w.entryChecksums[at] = e.Checksum
 	t := w.machines[e.Origin.Region].topology
 	solo := t != nil && len(t.Regions) == 1 // reuse is permitted with a single region, which has no peer that could reveal a rollback
 	if solo {
-		w.singleRegionHeads[e.Origin] = e.Seq
+		w.singleRegionLogHeads[e.Origin] = e.Seq
 	}
 	if !used || was == e.Checksum {
 		return
 	}
 	for _, m := range w.machines {
-		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.isForceRemoved(m.name) {
-			w.fail("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
+		if known := m.database.logEntryAt(at); known != nil && known.Checksum == was && !solo && !w.isForceRemoved(m.name) {
+			w.recordViolation("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
-	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.running == p }) && !solo {
-		w.fail("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
+	if slices.ContainsFunc(w.observersOfDestroyedLogs[e.Origin], func(p *process) bool { return p.machine.runningProcess == p }) && !solo {
+		w.recordViolation("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
 	clear(w.stateByVector) // after the reuse, equal version vectors no longer imply equal state
-	w.reused[e.Origin] = append(w.reused[e.Origin], seqReuse{e.Seq, w.now()})
+	w.seqReuses[e.Origin] = append(w.seqReuses[e.Origin], seqReuse{e.Seq, w.elapsedNanos()})
 }
 
 // checkNoFutureStamps checks that no event of the log entry has a timestamp in the future, because such an event would
 // win over later writes. Keys and fields that were ever written while a clock was ahead are exempt.
-func (w *World) checkStamps(e *region.Entry) {
+func (w *World) checkNoFutureStamps(e *region.Entry) {
 	soon := time.Now().Add(time.Second)
 	for _, ev := range e.Events {
 		if ev.Kind.Class() == region.Handle {
@@ -45,17 +45,17 @@ func (w *World) checkStamps(e *region.Entry) {
 		}
 		cell := ev.Key + "/" + ev.Member
 		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // these timestamps may rightly be in the future: they can derive from an expiry time or an earlier deletion
-			w.stampedAhead[ev.Key] = w.stampedAhead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
+			w.keysWithFutureStamps[ev.Key] = w.keysWithFutureStamps[ev.Key] || ev.Stamp > crdt.StampAt(soon)
 			continue
 		}
-		w.stampedAhead[cell] = w.stampedAhead[cell] || w.stampedAhead[ev.Key] || e.CommittedAt.After(soon)
-		if ev.Stamp > crdt.StampAt(soon) && !w.stampedAhead[cell] {
-			w.fail("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
+		w.keysWithFutureStamps[cell] = w.keysWithFutureStamps[cell] || w.keysWithFutureStamps[ev.Key] || e.CommittedAt.After(soon)
+		if ev.Stamp > crdt.StampAt(soon) && !w.keysWithFutureStamps[cell] {
+			w.recordViolation("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
 		}
 	}
 }
 
-func (d *database) entry(at region.Position) *region.Entry {
+func (d *database) logEntryAt(at region.Position) *region.Entry {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tables == nil {
@@ -70,17 +70,17 @@ func (d *database) entry(at region.Position) *region.Entry {
 // expectCatchUp records what the starting process p must show once it serves: everything that its reachable registered
 // peers have applied (I13).
 func (w *World) expectCatchUp(p *process) {
-	p.mustCover = map[string]crdt.Vector{}
+	p.catchUpVectors = map[string]crdt.Vector{}
 	for _, name := range p.topology.RegionNames() {
-		if own := p.database.current(); own != nil && !own.peers[name].HoldsLogRetention && own.peers[name].Region != "" {
+		if own := p.database.currentTables(); own != nil && !own.peers[name].HoldsLogRetention && own.peers[name].Region != "" {
 			continue
 		}
 		m := w.machine(name)
 		near := w.net.isResponsive(w.link(p.name, name)) && w.net.isResponsive(w.link(name, p.name))
 		d := m.database
 		d.mu.Lock()
-		if near && m.running != nil && !d.down && !d.full && time.Now().After(d.stalledUntil) && d.tables != nil {
-			p.mustCover[name] = d.tables.applied()
+		if near && m.runningProcess != nil && !d.down && !d.diskFull && time.Now().After(d.stalledUntil) && d.tables != nil {
+			p.catchUpVectors[name] = d.tables.appliedVector()
 		}
 		d.mu.Unlock()
 	}
@@ -91,14 +91,14 @@ func (w *World) expectCatchUp(p *process) {
 func (w *World) checkCaughtUp(name string, response []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p := w.machines[name].running
+	p := w.machines[name].runningProcess
 	if p == nil {
 		return
 	}
-	for peer, had := range p.mustCover {
-		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // the peer was removed without handing over its log
-		if !dropped && !vectorOf(response).Covers(had) {
-			w.fail("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, vectorOf(response), peer, had)
+	for peer, had := range p.catchUpVectors {
+		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].decommissioned // the peer was removed without handing over its log
+		if !dropped && !responseVector(response).Covers(had) {
+			w.recordViolation("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, responseVector(response), peer, had)
 		}
 	}
 }

@@ -15,8 +15,8 @@ import (
 // ListRecordTombstones implements gc.Store.
 func (d *simStore) ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error) {
 	parts, err := d.lifecycleRows(ctx, false)
-	slices.SortStableFunc(parts, func(a, b store.LifecycleRow) int { return byName(a.Ref, b.Ref) })
-	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
+	slices.SortStableFunc(parts, func(a, b store.LifecycleRow) int { return compareByClassAndKey(a.Ref, b.Ref) })
+	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return after.Class != 0 && compareByClassAndKey(p.Ref, after) <= 0 })
 	return parts[:min(len(parts), limit)], err
 }
 
@@ -32,15 +32,17 @@ func (d *simStore) TombstonesHidingRows(ctx context.Context, after region.Ref, l
 
 // ExpiredRecords implements gc.Store.
 func (d *simStore) ExpiredRecords(ctx context.Context, after store.LifecycleRow, by region.Expiry, limit int) ([]store.LifecycleRow, error) {
-	order := func(a, b store.LifecycleRow) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
+	order := func(a, b store.LifecycleRow) int {
+		return cmp.Or(cmp.Compare(a.Value, b.Value), compareByClassAndKey(a.Ref, b.Ref))
+	}
 	parts, err := d.lifecycleRows(ctx, true)
 	slices.SortFunc(parts, order)
 	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return order(p, after) <= 0 || p.Value > string(by) })
 	return parts[:min(len(parts), limit)], err
 }
 
-// byName orders records as Postgres does, by the name of their class. The zero Ref comes first.
-func byName(a, b region.Ref) int {
+// compareByClassAndKey orders records as Postgres does, by the name of their class. The zero Ref comes first.
+func compareByClassAndKey(a, b region.Ref) int {
 	if a.Class == 0 || b.Class == 0 {
 		return cmp.Compare(a.Class, b.Class)
 	}

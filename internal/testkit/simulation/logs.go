@@ -9,10 +9,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// unapplied returns the entries that are stored but not yet applied, in order within each log.
-func (t *tables) unapplied() (records []region.EncodedEntry) {
-	for _, log := range t.applied().Origins() {
-		if p, other := t.positions[log]; other {
+// unappliedEntries returns the entries that are stored but not yet applied, in order within each log.
+func (t *tables) unappliedEntries() (records []region.EncodedEntry) {
+	for _, log := range t.appliedVector().Origins() {
+		if p, other := t.logPositions[log]; other {
 			for _, e := range t.entriesFrom(log, p.Applied+1) {
 				records = append(records, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 			}
@@ -21,8 +21,8 @@ func (t *tables) unapplied() (records []region.EncodedEntry) {
 	return records
 }
 
-// page returns leading entries until their size reaches maxBytes, and at least one unless entries is empty.
-func page(entries []*region.Entry, maxBytes int) (records []region.EncodedEntry) {
+// firstPageOfEntries returns leading entries until their size reaches maxBytes, and at least one unless entries is empty.
+func firstPageOfEntries(entries []*region.Entry, maxBytes int) (records []region.EncodedEntry) {
 	for _, e := range entries[:min(len(entries), 1000)] {
 		if len(records) > 0 && maxBytes <= 0 {
 			break
@@ -39,9 +39,9 @@ func (d *simStore) ReadLog(_ context.Context, log crdt.Origin, from uint64, maxB
 	if err != nil {
 		return nil, err
 	}
-	records, stored := page(t.entriesFrom(log, from), maxBytes), t.positions[log].Stored
-	if log == t.head.Origin {
-		stored = t.head.Seq
+	records, stored := firstPageOfEntries(t.entriesFrom(log, from), maxBytes), t.logPositions[log].Stored
+	if log == t.logHead.Origin {
+		stored = t.logHead.Seq
 	}
 	if len(records) > 0 && records[0].Seq != from || len(records) == 0 && from <= stored {
 		return nil, fmt.Errorf("%w: %s from %d", region.ErrTrimmed, log, from)
@@ -55,8 +55,8 @@ func (d *simStore) FirstRetainedSeqs(context.Context) (crdt.Vector, error) {
 	if err != nil {
 		return nil, err
 	}
-	floors := crdt.Vector{t.head.Origin: t.head.Seq + 1}
-	for log, p := range t.positions {
+	floors := crdt.Vector{t.logHead.Origin: t.logHead.Seq + 1}
+	for log, p := range t.logPositions {
 		floors[log] = p.Stored + 1
 	}
 	for log, kept := range t.entries {
@@ -70,32 +70,32 @@ func (d *simStore) FirstRetainedSeqs(context.Context) (crdt.Vector, error) {
 // DropLogPartitionsBelow implements node.Store. As in Postgres, it drops only whole table partitions of log entries.
 func (d *simStore) DropLogPartitionsBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	var had, has []*region.Entry
-	err = d.edit(func(t *tables) {
-		kept, keep := t.entries[log], t.keepFrom(log, keep)
+	err = d.editTables(func(t *tables) {
+		kept, keep := t.entries[log], t.firstSeqToKeep(log, keep)
 		had = kept
 		defer func() { has = t.entries[log] }()
-		if ended && t.positions[log].Stored < keep && log != t.head.Origin {
+		if ended && t.logPositions[log].Stored < keep && log != t.logHead.Origin {
 			delete(t.entries, log)
-			delete(t.partitionedUpTo, log)
+			delete(t.lastSeqWithPartition, log)
 			return
 		}
 		for len(kept) > 0 {
 			next := (kept[0].Seq/d.partitionSize + 1) * d.partitionSize
-			if next > keep || t.partitionedUpTo[log] < next {
+			if next > keep || t.lastSeqWithPartition[log] < next {
 				break
 			}
 			kept = t.entriesFrom(log, next)
 			t.entries[log] = kept
 		}
 	})
-	d.onDrop(had[:len(had)-len(has)])
+	d.onEntriesDropped(had[:len(had)-len(has)])
 	return 0, err
 }
 
 // firstSeqToKeep returns the sequence number keep, lowered if necessary so that trimming the log spares the entries
 // that are not yet applied.
-func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
-	if p := t.positions[log]; p.Applied < p.Stored {
+func (t *tables) firstSeqToKeep(log crdt.Origin, keep uint64) uint64 {
+	if p := t.logPositions[log]; p.Applied < p.Stored {
 		return min(keep, p.Applied+1)
 	}
 	return keep
@@ -104,9 +104,9 @@ func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
 // DeleteOldLogEntries implements node.Store.
 func (d *simStore) DeleteOldLogEntries(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	var aged []*region.Entry
-	err := d.edit(func(t *tables) {
+	err := d.editTables(func(t *tables) {
 		for _, e := range t.entries[log] {
-			if e.Seq >= t.keepFrom(log, keep) || int64(len(aged)) == limit || !e.CommittedAt.Before(from) && !e.CommittedAt.After(until) {
+			if e.Seq >= t.firstSeqToKeep(log, keep) || int64(len(aged)) == limit || !e.CommittedAt.Before(from) && !e.CommittedAt.After(until) {
 				break
 			}
 			aged = append(aged, e)
@@ -115,6 +115,6 @@ func (d *simStore) DeleteOldLogEntries(_ context.Context, log crdt.Origin, keep 
 			t.entries[log] = t.entries[log][len(aged):]
 		}
 	})
-	d.onDrop(aged)
+	d.onEntriesDropped(aged)
 	return int64(len(aged)), err
 }

@@ -13,11 +13,11 @@ import (
 // network simulates the links between regions. A link carries all connections from one dialer to one target: HTTP
 // requests, and the subscriptions to the target's stream and reports.
 type network struct {
-	mu      sync.Mutex
-	changed chan struct{} // closed and replaced to wake waiters when a link changes or a process starts or stops
-	links   map[[2]string]*link
-	hosts   map[string]*process // the running process of each region
-	open    map[net.Conn]*link
+	mu              sync.Mutex
+	changed         chan struct{} // closed and replaced to wake waiters when a link changes or a process starts or stops
+	links           map[[2]string]*link
+	processByRegion map[string]*process // the running process of each region
+	openConns       map[net.Conn]*link
 }
 
 // link is the simulated network path for the connections that the region dialer opens to the region target. Requests
@@ -26,7 +26,7 @@ type link struct {
 	dialer, target string
 	delay          time.Duration // the one-way latency
 	jitter         *rand.Rand    // the source of jitter; guarded by network.mu
-	cut            failureMode
+	failure        failureMode
 }
 
 // failureMode is the way in which a link fails. It is empty for a healthy link.
@@ -37,7 +37,7 @@ const (
 	blackhole failureMode = "blackhole" // connections stay open, and bytes are dropped
 )
 
-func (n *network) change(do func()) {
+func (n *network) updateAndNotify(do func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	do()
@@ -45,19 +45,19 @@ func (n *network) change(do func()) {
 	n.changed = make(chan struct{})
 }
 
-// state returns the failure mode of l, the process running at its target, and a channel that is closed when either may
+// linkState returns the failure mode of l, the process running at its target, and a channel that is closed when either may
 // have changed.
-func (n *network) state(l *link) (cut failureMode, at *process, changed <-chan struct{}) {
+func (n *network) linkState(l *link) (cut failureMode, at *process, changed <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return l.cut, n.hosts[l.target], n.changed
+	return l.failure, n.processByRegion[l.target], n.changed
 }
 
 // isResponsive reports whether l delivers responses well within the 5 s that a starting region waits for its peers.
 func (n *network) isResponsive(l *link) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return l.cut == "" && l.delay < 500*time.Millisecond
+	return l.failure == "" && l.delay < 500*time.Millisecond
 }
 
 // nextDelay returns the latency of the next message on l. The jitter avoids ties, so that a seed reproduces the order
@@ -68,15 +68,15 @@ func (n *network) nextDelay(l *link) time.Duration {
 	return l.delay + time.Duration(l.jitter.Int64N(int64(l.delay/8)+1000))
 }
 
-// cut sets the failure mode of links, and closes their connections unless the mode is blackhole.
-func (n *network) cut(m failureMode, links ...*link) {
-	n.change(func() {
+// setFailureMode sets the failure mode of links, and closes their connections unless the mode is blackhole.
+func (n *network) setFailureMode(m failureMode, links ...*link) {
+	n.updateAndNotify(func() {
 		for _, l := range links {
-			if l.cut == m {
+			if l.failure == m {
 				continue
 			}
-			l.cut = m
-			for conn, over := range n.open {
+			l.failure = m
+			for conn, over := range n.openConns {
 				if over == l && m != blackhole {
 					n.close(conn)
 				}
@@ -86,22 +86,22 @@ func (n *network) cut(m failureMode, links ...*link) {
 }
 
 func (n *network) close(conn net.Conn) {
-	delete(n.open, conn)
+	delete(n.openConns, conn)
 	_ = conn.Close()
 }
 
 // dial connects to a region's HTTP interface.
 func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
 	time.Sleep(2 * n.nextDelay(l))
-	cut, at, _ := n.state(l)
+	cut, at, _ := n.linkState(l)
 	if cut == refuse || at == nil {
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 	}
 	near, in := net.Pipe()
 	out, far := net.Pipe()
-	n.change(func() { n.open[in], n.open[out] = l, l })
+	n.updateAndNotify(func() { n.openConns[in], n.openConns[out] = l, l })
 	select {
-	case at.accepts <- far:
+	case at.incomingConns <- far:
 	case <-at.ctx.Done():
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 	case <-ctx.Done():
@@ -114,7 +114,7 @@ func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
 
 // forward copies bytes between two connections with the latency of l, until either is closed.
 func (n *network) forward(l *link, from, to net.Conn) {
-	defer func() { n.change(func() { n.close(from); n.close(to) }) }()
+	defer func() { n.updateAndNotify(func() { n.close(from); n.close(to) }) }()
 	buffer := make([]byte, 4<<10)
 	for {
 		size, err := from.Read(buffer)
@@ -122,7 +122,7 @@ func (n *network) forward(l *link, from, to net.Conn) {
 			return
 		}
 		time.Sleep(n.nextDelay(l))
-		if cut, _, _ := n.state(l); cut == blackhole {
+		if cut, _, _ := n.linkState(l); cut == blackhole {
 			continue
 		}
 		if _, err := to.Write(buffer[:size]); err != nil {
@@ -137,22 +137,22 @@ type listener struct{ *process }
 // Accept implements net.Listener.
 func (l listener) Accept() (net.Conn, error) {
 	select {
-	case conn := <-l.accepts:
+	case conn := <-l.incomingConns:
 		return conn, nil
 	case <-l.ctx.Done():
 		return nil, net.ErrClosed
-	case <-l.closed:
+	case <-l.listenerClosed:
 		return nil, net.ErrClosed
 	}
 }
 
 // Close implements net.Listener.
 func (l listener) Close() error {
-	l.once.Do(func() { close(l.closed) })
+	l.closeListenerOnce.Do(func() { close(l.listenerClosed) })
 	return nil
 }
 
 // Addr implements net.Listener.
 func (l listener) Addr() net.Addr { return &net.TCPAddr{} }
 
-var errDead = errors.New("the process is dead")
+var errProcessDead = errors.New("the process is dead")

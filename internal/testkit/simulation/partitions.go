@@ -10,19 +10,19 @@ import (
 // PartitionSchedule returns a schedule in which the network splits in two during a change of topology.yaml. Clients
 // claim handles (unique names) on both sides, one region loses its disks, and the network splits again into other
 // groups.
-func Partitions(seed uint64) []Step {
+func PartitionSchedule(seed uint64) []Step {
 	g := newElectionGenerator(seed, 9, 2, 3, 3, 3, 4, 5)
 	for _, name := range g.voters() {
-		g.add("configure %s %s", name, strings.Join(g.topologyArgs, " "))
-		g.pause(10)
+		g.addStep("configure %s %s", name, strings.Join(g.topologyArgs, " "))
+		g.pauseRandomly(10)
 	}
 	g.now += 3000e6
-	g.handleRequests(2)
+	g.addHandleRequests(2)
 	was := g.voters()
 	g.topologyArgs = slices.Clone(g.topologyArgs)
 	switch kind := g.IntN(5); {
 	case kind == 0:
-		g.reassign()
+		g.reassignShards()
 	case kind == 1:
 		g.toggleWitness()
 	default:
@@ -32,29 +32,29 @@ func Partitions(seed uint64) []Step {
 	}
 	for _, name := range slices.Backward(g.voters()) { // newly added regions get the new topology.yaml first
 		g.deployTopology(name, "change", slices.Contains(was, name))
-		g.pause(10, 50)
+		g.pauseRandomly(10, 50)
 	}
 	if g.chanceInTen(5) {
-		g.pause(2500)
+		g.pauseRandomly(2500)
 	} else {
 		at := g.pick(g.regions...)
-		g.add("when %s votes partition %s", at, at)
-		g.pause(200, 1200)
+		g.addStep("when %s votes partition %s", at, at)
+		g.pauseRandomly(200, 1200)
 	}
 	lost := g.pick(g.regions...)
 	for round := range 2 + g.IntN(3) {
-		g.splitWorld()
+		g.partitionVotersInTwo()
 		if round == 0 || g.chanceInTen(3) {
 			g.crash(lost)
 		}
 	}
 	g.now += 5000e6
-	g.handleRequests(3)
+	g.addHandleRequests(3)
 	return g.steps
 }
 
-// splitWorld partitions the voters into two random groups, and adds handle requests on both sides.
-func (g *electionGenerator) splitWorld() {
+// partitionVotersInTwo partitions the voters into two random groups, and adds handle requests on both sides.
+func (g *electionGenerator) partitionVotersInTwo() {
 	one, other := []string{}, []string{}
 	for _, name := range g.voters() {
 		if g.chanceInTen(5) {
@@ -63,25 +63,25 @@ func (g *electionGenerator) splitWorld() {
 			other = append(other, name)
 		}
 	}
-	g.add("heal")
+	g.addStep("heal")
 	for _, a := range one {
 		for _, b := range other {
-			g.add("partition %s %s", a, b)
+			g.addStep("partition %s %s", a, b)
 		}
 	}
-	g.pause(300, 3000, 6000)
+	g.pauseRandomly(300, 3000, 6000)
 	for range 6 {
-		g.handleRequests(1)
-		g.pause(100, 1500)
+		g.addHandleRequests(1)
+		g.pauseRandomly(100, 1500)
 	}
 }
 
 // crash destroys or kills the named region, sometimes destroys the witness too, and restarts them.
 func (g *electionGenerator) crash(name string) {
-	g.add("%s %s", g.pick("destroy", "destroy", "destroy", "kill"), name)
+	g.addStep("%s %s", g.pick("destroy", "destroy", "destroy", "kill"), name)
 	if g.hasWitness() && g.chanceInTen(3) {
-		g.restartAfter(region.Witness, "destroy witness")
+		g.restartAfterCommand(region.Witness, "destroy witness")
 	}
-	g.pause(20, 2000)
-	g.add("start %s", name)
+	g.pauseRandomly(20, 2000)
+	g.addStep("start %s", name)
 }

@@ -10,25 +10,25 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// peer implements node.Peer: the connection of a process to a peer's stream.
-type peer struct {
+// peerConnection implements node.Peer: the connection of a process to a peer's stream.
+type peerConnection struct {
 	*process
 	link  *link
 	cfg   stream.PeerConfig
 	ctx   context.Context
 	close context.CancelFunc
 
-	mu           sync.Mutex
-	up           chan struct{} // a channel that is closed while the connection is up
-	conn         context.Context
-	to           *process // the peer's process; nil while disconnected
-	lastDelivery time.Time
+	mu            sync.Mutex
+	connected     chan struct{} // a channel that is closed while the connection is up
+	connCtx       context.Context
+	remoteProcess *process // the peer's process; nil while disconnected
+	lastDelivery  time.Time
 }
 
 // connect connects and reconnects until the peer is closed.
-func (p *peer) connect() {
+func (p *peerConnection) connect() {
 	for p.ctx.Err() == nil {
-		cut, at, changed := p.net.state(p.link)
+		cut, at, changed := p.net.linkState(p.link)
 		if cut == "" && at != nil {
 			time.Sleep(2*p.net.nextDelay(p.link) + reconnectInterval/2)
 			p.stayConnected(at)
@@ -42,18 +42,18 @@ func (p *peer) connect() {
 }
 
 // stayConnected maintains a connection to the given process until the link fails or that process ends.
-func (p *peer) stayConnected(at *process) {
+func (p *peerConnection) stayConnected(at *process) {
 	conn, cut := context.WithCancel(p.ctx)
 	defer cut()
 	for connected := false; ; connected = true {
-		how, now, changed := p.net.state(p.link)
+		how, now, changed := p.net.linkState(p.link)
 		if how == refuse || now != at || conn.Err() != nil {
 			break
 		}
 		if !connected {
 			p.mu.Lock()
-			p.conn, p.to = conn, at
-			close(p.up)
+			p.connCtx, p.remoteProcess = conn, at
+			close(p.connected)
 			p.mu.Unlock()
 			at.subscribe(p, conn)
 		}
@@ -71,13 +71,13 @@ func (p *peer) stayConnected(at *process) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.to != nil {
-		p.to, p.up = nil, make(chan struct{})
+	if p.remoteProcess != nil {
+		p.remoteProcess, p.connected = nil, make(chan struct{})
 	}
 }
 
 // deliverReport delivers a peer's status report after the link's latency, preserving the order of reports.
-func (p *peer) receive(conn context.Context, r region.Report) {
+func (p *peerConnection) deliverReport(conn context.Context, r region.Report) {
 	p.mu.Lock()
 	at := time.Now().Add(p.net.nextDelay(p.link))
 	if !at.After(p.lastDelivery) {
@@ -86,49 +86,49 @@ func (p *peer) receive(conn context.Context, r region.Report) {
 	p.lastDelivery = at
 	p.mu.Unlock()
 	time.AfterFunc(time.Until(at), func() {
-		if cut, _, _ := p.net.state(p.link); cut == "" && conn.Err() == nil {
-			p.reportedLogs.Store(r.Origin, true)
+		if cut, _, _ := p.net.linkState(p.link); cut == "" && conn.Err() == nil {
+			p.knownPeerLogs.Store(r.Origin, true)
 			p.cfg.OnReport(r)
 		}
 	})
 }
 
-func (p *peer) Name() string { return p.cfg.PeerRegion }
+func (p *peerConnection) Name() string { return p.cfg.PeerRegion }
 
-func (p *peer) LinkUp() <-chan struct{} {
+func (p *peerConnection) LinkUp() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.up
+	return p.connected
 }
 
-func (p *peer) Connected() bool {
+func (p *peerConnection) Connected() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.to != nil
+	return p.remoteProcess != nil
 }
 
-func (p *peer) Close() { p.close() }
+func (p *peerConnection) Close() { p.close() }
 
 // State implements node.Peer.
-func (p *peer) State(ctx context.Context) (stream.State, error) {
+func (p *peerConnection) State(ctx context.Context) (stream.State, error) {
 	p.mu.Lock()
-	conn, to := p.conn, p.to
+	conn, to := p.connCtx, p.remoteProcess
 	p.mu.Unlock()
 	if to == nil {
 		return stream.State{}, stream.ErrLinkLost
 	}
-	if err := p.transit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
+	if err := p.simulateTransit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
 		return stream.State{}, err
 	}
 	h, _ := to.machine.stream.snapshot()
-	if !h.exists || h.refilling {
+	if !h.exists || h.isBeingRefilled {
 		return stream.State{}, stream.ErrPeerStreamMissing
 	}
-	return stream.State{Origin: h.origin, FirstSeq: h.first, LastSeq: h.next() - 1}, nil
+	return stream.State{Origin: h.origin, FirstSeq: h.firstSeq, LastSeq: h.nextSeq() - 1}, nil
 }
 
-// transit waits for d to simulate a message in transit. It fails if the connection ends or the link drops the message.
-func (p *peer) transit(ctx, conn context.Context, d time.Duration) error {
+// simulateTransit waits for d to simulate a message in transit. It fails if the connection ends or the link drops the message.
+func (p *peerConnection) simulateTransit(ctx, conn context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
 	case <-ctx.Done():
@@ -136,7 +136,7 @@ func (p *peer) transit(ctx, conn context.Context, d time.Duration) error {
 	case <-conn.Done():
 		return stream.ErrLinkLost
 	}
-	if cut, _, _ := p.net.state(p.link); cut == blackhole {
+	if cut, _, _ := p.net.linkState(p.link); cut == blackhole {
 		return errors.New("timeout")
 	}
 	return nil

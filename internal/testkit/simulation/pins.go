@@ -15,12 +15,12 @@ import (
 
 // pinsKeyword is an optional last argument of a topology in a schedule. It gives each region a key prefix,
 // pinnedKeyPrefix(region), whose keys only that region stores.
-const withPins = "pins"
+const pinsKeyword = "pins"
 
-func pinPrefix(home string) string { return "pin-" + home + "-" }
+func pinnedKeyPrefix(home string) string { return "pin-" + home + "-" }
 
 // pinnedRegionOf returns the only region that may store the key, or "" if the key is replicated everywhere.
-func homeOf(key string) string {
+func pinnedRegionOf(key string) string {
 	if parts := strings.Split(key, "-"); len(parts) > 2 && parts[0] == "pin" {
 		return parts[1]
 	}
@@ -28,49 +28,51 @@ func homeOf(key string) string {
 }
 
 // PinnedPrefixes implements writer.Session.
-func (s *session) PinnedPrefixes() region.Pins { return s.pins }
+func (s *writerSession) PinnedPrefixes() region.Pins { return s.pinnedPrefixes }
 
 // PinPrefixesToRegion implements writer.Session. It does not look for replicated records under the prefixes, because no schedule writes
 // a key before pinning it to a region.
-func (s *session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
-	pins := region.Pins(cloneMap(s.pins))
+func (s *writerSession) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
+	pins := region.Pins(cloneMap(s.pinnedPrefixes))
 	for _, prefix := range prefixes {
-		pins[prefix] = s.disk.name
+		pins[prefix] = s.store.name
 	}
-	if err = s.write(ctx, nil, func(t *tables) error { t.pins = pins; return nil }); err == nil {
-		s.pins = pins
+	if err = s.runTransaction(ctx, nil, func(t *tables) error { t.pinnedPrefixes = pins; return nil }); err == nil {
+		s.pinnedPrefixes = pins
 	}
 	return nil, err
 }
 
 // UnpinUnusedPrefixes implements writer.Session. It is unsupported, because no schedule makes pinned keys replicated again.
-func (s *session) UnpinUnusedPrefixes(context.Context, []string) error { return errors.ErrUnsupported }
+func (s *writerSession) UnpinUnusedPrefixes(context.Context, []string) error {
+	return errors.ErrUnsupported
+}
 
 // ReadAllRegionPins implements writer.Session.
-func (s *session) ReadAllRegionPins(context.Context) (region.Pins, error) {
-	return cloneMap(s.latest.knownPins), nil
+func (s *writerSession) ReadAllRegionPins(context.Context) (region.Pins, error) {
+	return cloneMap(s.lastCommittedTables.knownPinnedPrefixes), nil
 }
 
 // SaveAllRegionPins implements writer.Session.
-func (s *session) SaveAllRegionPins(ctx context.Context, pins region.Pins) error {
-	return s.write(ctx, nil, func(t *tables) error { t.knownPins = pins; return nil })
+func (s *writerSession) SaveAllRegionPins(ctx context.Context, pins region.Pins) error {
+	return s.runTransaction(ctx, nil, func(t *tables) error { t.knownPinnedPrefixes = pins; return nil })
 }
 
 // replicatedRows returns the rows that are not pinned to this region.
 func (t *tables) replicatedRows() memrows.Rows {
-	if len(t.pins) == 0 {
+	if len(t.pinnedPrefixes) == 0 {
 		return t.rows
 	}
 	rows := maps.Clone(t.rows)
-	maps.DeleteFunc(rows, func(id memrows.RowID, _ state.Row) bool { return t.pins.IsPinned(id.Class, id.Key) })
+	maps.DeleteFunc(rows, func(id memrows.RowID, _ state.Row) bool { return t.pinnedPrefixes.IsPinned(id.Class, id.Key) })
 	return rows
 }
 
-// checkPins checks that the named region stores no row of a key that is pinned to another region.
-func (w *World) checkPins(name string, t *tables) {
+// checkPinnedKeyPlacement checks that the named region stores no row of a key that is pinned to another region.
+func (w *World) checkPinnedKeyPlacement(name string, t *tables) {
 	for _, row := range t.rows {
-		if home := homeOf(row.Key); home != "" && home != name {
-			w.fail("pins", "%s stores %s", name, memrows.Format(row))
+		if home := pinnedRegionOf(row.Key); home != "" && home != name {
+			w.recordViolation("pins", "%s stores %s", name, memrows.Format(row))
 		}
 	}
 }
@@ -80,19 +82,19 @@ func (w *World) checkPins(name string, t *tables) {
 // key.
 func (g *deletionGenerator) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
-	g.add("%s %s", g.pick("partition", "heal"), name)
-	g.add("%s %s %s %s 6 %s", g.pick("configure", "change"), name, all, all, longPeerAge)
+	g.addStep("%s %s", g.pick("partition", "heal"), name)
+	g.addStep("%s %s %s %s 6 %s", g.pick("configure", "change"), name, all, all, longPeerRetention)
 	g.now += 8 * time.Second
-	g.add("ask 0 %s put %sstale v", name, pinPrefix(home))
+	g.addStep("ask 0 %s put %sstale v", name, pinnedKeyPrefix(home))
 	g.now += time.Second
-	g.add("heal")
-	g.add("change %s %s %s 6 %s %s", name, all, all, longPeerAge, withPins)
+	g.addStep("heal")
+	g.addStep("change %s %s %s 6 %s %s", name, all, all, longPeerRetention, pinsKeyword)
 	g.now += 8 * time.Second
 }
 
-// cutPins removes withPins from the description of a topology, and reports whether it was there.
-func cutPins(words []string) ([]string, bool) {
-	if at := slices.Index(words, withPins); at >= 0 {
+// cutPinsKeyword removes pinsKeyword from the description of a topology, and reports whether it was there.
+func cutPinsKeyword(words []string) ([]string, bool) {
+	if at := slices.Index(words, pinsKeyword); at >= 0 {
 		return words[:at], true
 	}
 	return words, false

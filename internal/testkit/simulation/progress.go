@@ -25,17 +25,17 @@ const (
 // faults for localGCTimeout, or for expiryGCTimeout if names lists all regions.
 func (w *World) checkGCProgress(names []string) {
 	for _, name := range names {
-		t := w.machine(name).database.current()
-		w.checkPins(name, t)
+		t := w.machine(name).database.currentTables()
+		w.checkPinnedKeyPlacement(name, t)
 		if left := w.findGarbage(t, len(names) == len(w.regions())); left != "" {
-			w.fail("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
+			w.recordViolation("progress", "at %s, with %s up, %s still has %s", time.Since(w.startedAt), names, name, left)
 		}
 	}
 }
 
 // findGarbage describes an item in t that should have been deleted by now, or returns "".
 func (w *World) findGarbage(t *tables, allUp bool) string {
-	for key, at := range t.keyStoredAt {
+	for key, at := range t.idempotencyKeyTimes {
 		if time.Since(at) > idempotencyTTL+localGCTimeout {
 			return "the idempotency key " + key
 		}
@@ -43,13 +43,13 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 	for _, row := range t.rows {
 		expiry := region.Expiry(row.Register.Value)
 		switch {
-		case memrows.IsExpiryRow(row) && t.pins.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
+		case memrows.IsExpiryRow(row) && t.pinnedPrefixes.IsPinned(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
 			memrows.IsExpiryRow(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.LifecycleRowName != "" || !row.Class.Deletable():
 		case !slices.ContainsFunc(t.rows.ForKey(row.Class, row.Key), func(r state.Row) bool { return memrows.Format(r) == memrows.Format(row) }):
 			return "the hidden row " + memrows.Format(row)
-		case w.isErasing(t.rows, row):
+		case w.rowAwaitsErasure(t.rows, row):
 			return "the erased row " + memrows.Format(row)
 		}
 	}
@@ -57,9 +57,9 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 }
 
 // rowAwaitsErasure reports whether the row belongs to a record that a running erasure has yet to delete.
-func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
+func (w *World) rowAwaitsErasure(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
-	p := w.people[name]
+	p := w.dataSubjects[name]
 	return p != nil && rows.Erasure(p.erasureID) != nil && rows.Erasure(p.erasureID).InStage(region.StageDeleting) &&
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
@@ -67,13 +67,13 @@ func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 // checkStreamRetention checks that rebuilding the NATS stream has not needlessly dropped recent log entries, those
 // younger than a tenth of the log retention. It applies only to a single-region deployment, where the stream is the
 // only source of those entries after a database restore.
-func (w *World) checkStream(m *machine, t *tables) {
+func (w *World) checkStreamRetention(m *machine, t *tables) {
 	if len(w.machines) > 1 || w.maxSkew > 0 || w.violation != nil {
 		return
 	}
 	h, _ := m.stream.snapshot()
 	at, written := w.commitTimes[region.Position{Origin: h.origin, Seq: h.initialSeq - 1}]
-	if written && h.origin == t.head.Origin && max(t.head.Seq+1, h.next())-h.initialSeq <= streamCapacity/2 && time.Since(at) < w.logAge()/10 {
-		w.fail("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.initialSeq, time.Since(at))
+	if written && h.origin == t.logHead.Origin && max(t.logHead.Seq+1, h.nextSeq())-h.initialSeq <= streamCapacity/2 && time.Since(at) < w.logRetention()/10 {
+		w.recordViolation("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.initialSeq, time.Since(at))
 	}
 }

@@ -11,30 +11,30 @@ import (
 
 // streamReader reads a peer's simulated stream. It implements applier.Session.
 type streamReader struct {
-	*peer
-	ctx, conn   context.Context
-	from        *jetstream
-	incarnation int // the stream's incarnation when it was opened; a change means that the stream was recreated
-	next        uint64
-	arrived     uint64 // the first sequence number that is still in transit
+	*peerConnection
+	ctx, conn         context.Context
+	source            *jetstream
+	incarnation       int // the stream's incarnation when it was opened; a change means that the stream was recreated
+	nextSeq           uint64
+	firstSeqInTransit uint64 // the first sequence number that is still in transit
 }
 
 // Open implements node.Peer.
-func (p *peer) Open(ctx context.Context, state stream.State, after uint64) (applier.Session, error) {
+func (p *peerConnection) Open(ctx context.Context, state stream.State, after uint64) (applier.Session, error) {
 	if after > state.LastSeq {
 		return nil, fmt.Errorf("%w: %d, ours is %d", stream.ErrPositionBeyondStream, state.LastSeq, after)
 	}
 	p.mu.Lock()
-	conn, to := p.conn, p.to
+	conn, to := p.connCtx, p.remoteProcess
 	p.mu.Unlock()
 	if to == nil {
 		return nil, stream.ErrLinkLost
 	}
-	if err := p.transit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
+	if err := p.simulateTransit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
 		return nil, err
 	}
 	h, _ := to.machine.stream.snapshot()
-	return &streamReader{peer: p, ctx: ctx, conn: conn, from: to.machine.stream, incarnation: h.incarnation, next: after + 1}, nil
+	return &streamReader{peerConnection: p, ctx: ctx, conn: conn, source: to.machine.stream, incarnation: h.incarnation, nextSeq: after + 1}, nil
 }
 
 // Next implements applier.Session.
@@ -42,23 +42,23 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 	until := time.NewTimer(wait)
 	defer until.Stop()
 	for {
-		h, more := r.from.snapshot()
-		cut, _, changed := r.net.state(r.link)
+		h, more := r.source.snapshot()
+		cut, _, changed := r.net.linkState(r.link)
 		switch {
 		case r.Err() != nil:
 			return m, false, r.Err()
 		case h.incarnation != r.incarnation:
 			return m, false, stream.ErrConsumerDeleted
-		case cut == "" && len(h.from(r.next)) > 0:
-			if r.next >= r.arrived {
-				if err := r.transit(r.ctx, r.conn, r.net.nextDelay(r.link)); err != nil {
+		case cut == "" && len(h.entriesFrom(r.nextSeq)) > 0:
+			if r.nextSeq >= r.firstSeqInTransit {
+				if err := r.simulateTransit(r.ctx, r.conn, r.net.nextDelay(r.link)); err != nil {
 					return m, false, err
 				}
-				r.arrived = h.next()
+				r.firstSeqInTransit = h.nextSeq()
 			}
-			m.EncodedEntry = h.from(r.next)[0]
-			m.StreamLastSeq = h.next() - 1
-			r.next = m.Seq + 1
+			m.EncodedEntry = h.entriesFrom(r.nextSeq)[0]
+			m.StreamLastSeq = h.nextSeq() - 1
+			r.nextSeq = m.Seq + 1
 			return m, true, nil
 		}
 		select {

@@ -8,7 +8,7 @@ import (
 
 // reconfigure schedules a change of topology.yaml: to its regions, its number of handle shards, or the owners of those
 // shards.
-func (g *generator) reconfigure() {
+func (g *scheduleGenerator) reconfigure() {
 	names, owners := strings.Split(g.topologyArgs[0], ","), strings.Split(g.topologyArgs[1], ",")
 	g.topologyArgs = slices.Clone(g.topologyArgs)
 	switch kind := g.IntN(7); {
@@ -20,61 +20,61 @@ func (g *generator) reconfigure() {
 		g.topologyArgs[2] = g.pick("4", "5", "9")
 	case kind == 1:
 		names = g.removeFromTopology(names, g.victim)
-		g.add("%s %s", g.pick("destroy", "kill"), g.victim)
+		g.addStep("%s %s", g.pick("destroy", "kill"), g.victim)
 		g.victimDown, g.repairCommand = false, ""
 	case kind == 2, kind == 3:
-		g.leave(names)
+		g.decommissionRegion(names)
 		return
 	case kind == 4:
-		g.forceRemove(names)
+		g.forceRemoveRegions(names)
 		return
 	default:
 		successor := g.IntN(len(owners))
 		g.topologyArgs[1] = strings.Join(slices.Concat(owners[successor:], owners[:successor]), ",")
 	}
-	g.rollOut(names, g.pick("configure", "change"))
+	g.rollOutTopology(names, g.pick("configure", "change"))
 	g.regionToAdd = ""
 }
 
 // removeFromTopology removes the regions in gone from topology.yaml, and returns the remaining names.
-func (g *generator) removeFromTopology(names []string, gone ...string) []string {
+func (g *scheduleGenerator) removeFromTopology(names []string, gone ...string) []string {
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(gone, name) })
 	g.topologyArgs[0] = strings.Join(names, ",")
 	g.topologyArgs[1] = g.topologyArgs[0]
 	return names
 }
 
-// leave decommissions a region. The region may be added again, with its old disks or with empty ones.
-func (g *generator) leave(names []string) {
+// decommissionRegion decommissions a region. The region may be added again, with its old disks or with empty ones.
+func (g *scheduleGenerator) decommissionRegion(names []string) {
 	if g.victimDown { // decommissioning needs all regions to run
-		g.add("start %s", g.victim)
+		g.addStep("start %s", g.victim)
 		g.victimDown = false
 	}
 	leaves := g.pick(names...)
 	if len(names) == 2 && slices.Contains(names, g.victim) {
 		leaves = g.victim // the victim must not remain alone, because it may lose its disks
 	}
-	g.rollOut(g.removeFromTopology(names, leaves), "change")
+	g.rollOutTopology(g.removeFromTopology(names, leaves), "change")
 	if g.chanceInTen(6) {
 		if g.regionToAdd = leaves; g.chanceInTen(5) {
-			g.add("when %s left destroy %s", leaves, leaves)
+			g.addStep("when %s left destroy %s", leaves, leaves)
 		}
 		g.reconfigure()
 	}
 }
 
-// forceRemove kills or partitions the victim, or all regions but one, and force-removes them. One of them may be added
+// forceRemoveRegions kills or partitions the victim, or all regions but one, and force-removes them. One of them may be added
 // again.
-func (g *generator) forceRemove(names []string) {
+func (g *scheduleGenerator) forceRemoveRegions(names []string) {
 	lost := []string{g.victim}
 	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.chanceInTen(6) {
 		left := g.pick(rest...)
 		lost = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == left })
 	}
 	for _, name := range lost {
-		g.add("%s %s", g.pick("kill", "kill", "partition"), name)
+		g.addStep("%s %s", g.pick("kill", "kill", "partition"), name)
 	}
-	g.pause(300, 8000)
+	g.pauseRandomly(300, 8000)
 	g.victimDown, g.repairCommand = false, ""
 	generation := 1
 	if len(g.topologyArgs) > 4 {
@@ -83,7 +83,7 @@ func (g *generator) forceRemove(names []string) {
 	}
 	names = g.removeFromTopology(names, lost...)
 	g.topologyArgs = append(g.topologyArgs[:4:4], strconv.Itoa(generation))
-	g.rollOut(names, g.pick("configure", "change"))
+	g.rollOutTopology(names, g.pick("configure", "change"))
 	if g.chanceInTen(5) {
 		g.regionToAdd = g.pick(lost...)
 		g.reconfigure()
@@ -92,45 +92,45 @@ func (g *generator) forceRemove(names []string) {
 
 // rollOutTopology gives the current topology.yaml to one region at a time. The parameter verb is "configure" (with a
 // restart) or "change" (without). Clients write while the regions' files differ.
-func (g *generator) rollOut(names []string, verb string) {
+func (g *scheduleGenerator) rollOutTopology(names []string, verb string) {
 	for _, name := range names {
 		if name == g.regionToAdd {
-			g.add("configure %s %s", name, strings.Join(g.topologyArgs, " "))
+			g.addStep("configure %s %s", name, strings.Join(g.topologyArgs, " "))
 		} else {
-			g.add("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
+			g.addStep("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
 		}
-		g.pause(300, 3000, 8000)
+		g.pauseRandomly(300, 3000, 8000)
 		if g.chanceInTen(3) {
-			g.conflictDuringPartition(name)
+			g.addConflictDuringPartition(name)
 		} else {
 			g.writeEverywhere(2)
 		}
 	}
-	g.pause(300, 8000)
+	g.pauseRandomly(300, 8000)
 	g.writeEverywhere(6)
 }
 
 // addConflictDuringPartition partitions the given region while it and another region make conflicting writes. Regions
 // that do not yet know the partitioned region may meanwhile garbage-collect tombstones that the later merge needs.
-func (g *generator) conflictDuringPartition(at string) {
+func (g *scheduleGenerator) addConflictDuringPartition(at string) {
 	key := g.prepareConflict()
-	g.add("partition %s", at)
+	g.addStep("partition %s", at)
 	g.writeConflict(key, at, g.randomPeer())
-	g.pause(300, 20000)
-	g.add("heal %s", at)
-	g.pause(1500)
+	g.pauseRandomly(300, 20000)
+	g.addStep("heal %s", at)
+	g.pauseRandomly(1500)
 }
 
 // writeEverywhere makes all regions write one key, and claim the given number of handles, at the same instant.
-func (g *generator) writeEverywhere(handles int) {
+func (g *scheduleGenerator) writeEverywhere(handles int) {
 	for _, name := range g.regions {
 		g.nextID++
-		g.add("ask d%d %s put p v%d", g.nextID, name, g.nextID)
+		g.addStep("ask d%d %s put p v%d", g.nextID, name, g.nextID)
 	}
 	for _, handle := range g.Perm(6)[:handles] {
 		for _, name := range g.regions {
 			g.nextID++
-			g.add("ask d%d %s claim h%d u%d", g.nextID, name, handle, g.nextID)
+			g.addStep("ask d%d %s claim h%d u%d", g.nextID, name, handle, g.nextID)
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.KeyRange,
 
 func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
 	var movedOn error
-	err = d.edit(func(t *tables) {
+	err = d.editTables(func(t *tables) {
 		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.StageDeleting }) {
 			movedOn = region.ErrErasureStageChanged
 			return

@@ -13,20 +13,20 @@ import (
 
 // clientRequest is a request parsed from a step of a schedule.
 type clientRequest struct {
-	class       workload.DataClass
-	kind        workload.OpKind
-	key         string
-	request     request.Request
-	splice      []string // a text edit's word offset, number of words to delete and text to insert, relative to the client's last seen version
-	deletedText string
-	arg         []byte // the argument to record in the history if the request has no body
-	ack         string
-	ifMatch     bool
-	idempotent  bool   // whether the request has an idempotency key
-	expires     string // the schedule time at which the record expires, or "never"
+	class         workload.DataClass
+	kind          workload.OpKind
+	key           string
+	request       request.Request
+	textEditArgs  []string // a text edit's word offset, number of words to delete and text to insert, relative to the client's last seen version
+	deletedText   string
+	argForHistory []byte // the argument to record in the history if the request has no body
+	ackLevel      string
+	ifMatch       bool
+	idempotent    bool   // whether the request has an idempotency key
+	expires       string // the schedule time at which the record expires, or "never"
 
-	multiOp workload.Op   // the atomic batch or multi-record read; its Lines are nil for any other request
-	timeout time.Duration // how long the client waits for the response
+	atomicRequest workload.Op   // the atomic batch or multi-record read; its Lines are nil for any other request
+	timeout       time.Duration // how long the client waits for the response
 }
 
 // parseOptions parses the trailing options of a write, and returns the words before them.
@@ -34,7 +34,7 @@ func (q *clientRequest) parseOptions(words []string) []string {
 	for ; ; words = words[:len(words)-1] {
 		switch last := words[len(words)-1]; {
 		case last == "peer" || last == "all":
-			q.ack = last
+			q.ackLevel = last
 		case last == "if":
 			q.ifMatch = true
 		case last == "once":
@@ -51,7 +51,7 @@ func (q *clientRequest) parseOptions(words []string) []string {
 
 // setHeaders sets the request's headers. Expiry times are relative to begun, the start of the simulation.
 func (q *clientRequest) setHeaders(begun time.Time) {
-	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ack, q.ifMatch, q.expires
+	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ackLevel, q.ifMatch, q.expires
 	if q.expires != "" && q.expires != "never" {
 		q.request.Expires = begun.Add(mustParseDuration(q.expires)).UTC().Format(time.RFC3339Nano)
 	}
@@ -71,7 +71,7 @@ func (q *clientRequest) setHeaders(begun time.Time) {
 func parseRequest(words []string) (q clientRequest) {
 	q.timeout = requestTimeout
 	if words[0] == "look" {
-		q.setMultiOp(workload.RecordGroupKey(words[1]).ReadAllOp())
+		q.setAtomicRequest(workload.RecordGroupKey(words[1]).ReadAllOp())
 		return q
 	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
@@ -107,19 +107,19 @@ func parseRequest(words []string) (q clientRequest) {
 		value := strings.ReplaceAll(strconv.Quote(words[3]), `"null"`, "null")
 		q.class, q.request = workload.Prefs, request.PatchPrefs(q.key, fmt.Appendf(nil, `{"%s":%s}`, strings.ReplaceAll(words[2], ",", `":`+value+`,"`), value))
 	case workload.SpliceText:
-		q.class, q.splice = workload.Text, words[2:]
+		q.class, q.textEditArgs = workload.Text, words[2:]
 	case workload.Batch:
-		q.setMultiOp(parseBatch(words[1:]))
+		q.setAtomicRequest(parseBatch(words[1:]))
 	case workload.ClaimHandle:
 		q.class, q.request = workload.Handle, request.Claim(q.key, words[2])
 	case workload.ReleaseHandle:
-		q.class, q.request, q.arg = workload.Handle, request.Release(q.key, words[2]), fmt.Appendf(nil, `{"claimant":%q}`, words[2])
+		q.class, q.request, q.argForHistory = workload.Handle, request.Release(q.key, words[2]), fmt.Appendf(nil, `{"claimant":%q}`, words[2])
 	}
 	return q
 }
 
 // randomRequest returns the schedule text of a random request.
-func (g *generator) randomRequest() string {
+func (g *scheduleGenerator) randomRequest() string {
 	ack := g.pick("", "", "peer")
 	switch g.IntN(10) {
 	case 0, 1, 2: // increments are frequent because no later write can mask a lost one
@@ -143,16 +143,16 @@ func (g *generator) randomRequest() string {
 func (g *deletionGenerator) randomWrite(class string) string {
 	switch class {
 	case "counter":
-		return fmt.Sprintf("%s %s %d", g.pick("incr", "incr", "incr", "decr"), g.key, 1+g.IntN(99))
+		return fmt.Sprintf("%s %s %d", g.pick("incr", "incr", "incr", "decr"), g.recordKey, 1+g.IntN(99))
 	case "profile":
-		return fmt.Sprintf("put %s v%d", g.key, g.nextID)
+		return fmt.Sprintf("put %s v%d", g.recordKey, g.nextID)
 	case "tags":
-		return fmt.Sprintf("%s %s t%d", g.pick("add", "add", "add", "add", cmp.Or(g.removal, "add")), g.key, g.IntN(5))
+		return fmt.Sprintf("%s %s t%d", g.pick("add", "add", "add", "add", cmp.Or(g.tagRemovalVerb, "add")), g.recordKey, g.IntN(5))
 	case "prefs":
 		value := fmt.Sprint("v", g.nextID)
-		return fmt.Sprintf("patch %s f%d %s", g.key, g.IntN(4), g.pick(value, value, value, value, "null"))
+		return fmt.Sprintf("patch %s f%d %s", g.recordKey, g.IntN(4), g.pick(value, value, value, value, "null"))
 	case "text":
-		return fmt.Sprintf("splice %s %d %s x", g.key, g.IntN(3), g.pick("0", "0", "1"))
+		return fmt.Sprintf("splice %s %d %s x", g.recordKey, g.IntN(3), g.pick("0", "0", "1"))
 	}
 	panic("no write is drawn for the class " + class)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestQuestions_ReadAndWriteEveryClass(t *testing.T) {
-	g := &generator{Rand: rand.New(rand.NewPCG(1, 1))}
+	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(1, 1))}
 	reads, writes := map[string]bool{}, map[string]bool{}
 	for range 10_000 {
 		if q := parseRequest(strings.Fields(g.randomRequest())); q.kind == workload.Read {

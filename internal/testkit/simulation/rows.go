@@ -32,9 +32,9 @@ func (d *simStore) Text(ctx context.Context, key string) (string, crdt.Vector, e
 	if err != nil {
 		return "", nil, err
 	}
-	at := t.edited[key]
+	at := t.textVersions[key]
 	if at == nil {
-		at = t.applied()
+		at = t.appliedVector()
 	}
 	return t.rows.Text(key), at.Clone(), nil
 }
@@ -45,7 +45,7 @@ func (d *simStore) List(ctx context.Context, of region.Range, maxBytes int) (reg
 	if err != nil {
 		return region.Page{}, err
 	}
-	return t.rows.List(of, maxBytes, t.applied()), nil
+	return t.rows.List(of, maxBytes, t.appliedVector()), nil
 }
 
 // Read implements api.Reader.
@@ -54,7 +54,7 @@ func (d *simStore) Read(ctx context.Context, refs []region.Ref, maxBytes int) (r
 	if err != nil {
 		return region.Page{}, err
 	}
-	return t.rows.Read(refs, maxBytes, t.applied()), nil
+	return t.rows.Read(refs, maxBytes, t.appliedVector()), nil
 }
 
 // Handle and Reservations implement handles.Reader.

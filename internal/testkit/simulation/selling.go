@@ -7,46 +7,46 @@ import (
 	"time"
 )
 
-// WithSales adds writes to stocks to the schedule base, mostly just before or after one of its steps. The amounts are
+// WithStockSales adds writes to stocks to the schedule base, mostly just before or after one of its steps. The amounts are
 // small, so that stocks run out and units are transferred between regions.
-func WithSales(seed uint64, base []Step) []Step {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 7)), regions: strings.Split(base[0].Words[2], ",")}
+func WithStockSales(seed uint64, base []Step) []Step {
+	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 7)), regions: strings.Split(base[0].Words[2], ",")}
 	keys := []string{"lamp", "desk"}[:1+g.IntN(2)]
 	g.now = base[0].At + time.Second
 	for _, key := range keys {
-		g.add("stock %s add %s %d", g.pick(g.regions...), key, 1+g.IntN(60))
+		g.addStep("stock %s add %s %d", g.pick(g.regions...), key, 1+g.IntN(60))
 	}
 	for range 4 + g.IntN(12) {
-		g.now = g.timeNear(base)
-		g.sell(g.pick(keys...))
+		g.now = g.randomTimeNearStep(base)
+		g.addStockSales(g.pick(keys...))
 	}
 	for _, s := range base {
 		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // add a sale that the backup lacks
 			g.now = s.At + 10*time.Millisecond
-			g.add("stock %s take %s 1", at, g.pick(keys...))
+			g.addStep("stock %s take %s 1", at, g.pick(keys...))
 		}
 	}
 	return mergeSteps(base, g.steps)
 }
 
-// sell adds writes to the stock key in random regions, some of them concurrent.
-func (g *generator) sell(key string) {
+// addStockSales adds writes to the stock key in random regions, some of them concurrent.
+func (g *scheduleGenerator) addStockSales(key string) {
 	for range 1 + g.IntN(5) {
 		at := g.pick(g.regions...)
 		switch n := g.IntN(40); {
 		case n == 0 && g.chanceInTen(5):
-			g.add("stock %s freeze", at)
+			g.addStep("stock %s freeze", at)
 		case n < 3:
-			g.add("stock %s drop %s 0", slices.Min(g.regions), key)
+			g.addStep("stock %s drop %s 0", slices.Min(g.regions), key)
 		case n < 8:
-			g.add("stock %s add %s %d", at, key, 1+g.IntN(12))
+			g.addStep("stock %s add %s %d", at, key, 1+g.IntN(12))
 		case n < 10:
-			g.add("when %s donates %s %s", at, g.pick("sever", "partition", "kill"), at)
+			g.addStep("when %s donates %s %s", at, g.pick("sever", "partition", "kill"), at)
 		default:
-			g.add("stock %s %s %s %d", at, g.pick("take", "take", "take", "order"), key, 1+g.IntN(1+g.IntN(12)))
+			g.addStep("stock %s %s %s %d", at, g.pick("take", "take", "take", "order"), key, 1+g.IntN(1+g.IntN(12)))
 		}
 		if g.chanceInTen(2) {
-			g.pause(5, 300)
+			g.pauseRandomly(5, 300)
 		}
 	}
 }

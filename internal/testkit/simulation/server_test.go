@@ -41,28 +41,28 @@ func newSimulated(_ testing.TB, name string) server {
 
 func (s simulated) start() (node.Store, func()) {
 	d := newSimStore(s.database, partition)
-	s.onDrop = func([]*region.Entry) {}
-	return d, func() { s.change(func() { d.dead = true }) }
+	s.onEntriesDropped = func([]*region.Entry) {}
+	return d, func() { s.updateAndNotify(func() { d.processKilled = true }) }
 }
 
 func (s simulated) stall() func() {
-	s.change(func() { s.stalledUntil = time.Now().Add(time.Hour) })
-	return func() { s.change(func() { s.stalledUntil = time.Time{} }) }
+	s.updateAndNotify(func() { s.stalledUntil = time.Now().Add(time.Hour) })
+	return func() { s.updateAndNotify(func() { s.stalledUntil = time.Time{} }) }
 }
 
 func (s simulated) waits()         { time.Sleep(time.Second) }
-func (s simulated) fill(full bool) { s.change(func() { s.full = full }) }
+func (s simulated) fill(full bool) { s.updateAndNotify(func() { s.diskFull = full }) }
 func (s simulated) crash()         { s.restart(false, nil) }
 
 func (s simulated) overtake() {
-	s.change(func() {
+	s.updateAndNotify(func() {
 		s.tables = s.tables.clone()
-		s.tables.head.CommitCount++
-		s.tables.writer = uuid.New()
+		s.tables.logHead.CommitCount++
+		s.tables.lastWriterID = uuid.New()
 	})
 }
 
-func (s simulated) copy() { s.restart(false, func() { s.identity++ }) }
+func (s simulated) copy() { s.restart(false, func() { s.instanceID++ }) }
 
 // inPostgres is a server that others share.
 type inPostgres struct {

@@ -16,42 +16,42 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// session implements writer.Session.
-type session struct {
-	disk                  *simStore
-	id                    uuid.UUID
-	restarts, disconnects int // the database's restart and disconnect counts when the session connected; a change breaks the session
-	shareNumber           int // the session's ordinal among those whose commits readers can see; 0 until reads are enabled
+// writerSession implements writer.Session.
+type writerSession struct {
+	store                                   *simStore
+	id                                      uuid.UUID
+	restartsAtConnect, disconnectsAtConnect int // the database's restart and disconnect counts when the session connected; a change breaks the session
+	readableSessionNumber                   int // the session's ordinal among those whose commits readers can see; 0 until reads are enabled
 
-	head               store.LogHead
+	logHead            store.LogHead
 	initialCommitCount int64 // the commit count when the session began
-	positions          map[crdt.Origin]region.LogProgress
+	logPositions       map[crdt.Origin]region.LogProgress
 	lastWriter         uuid.UUID
-	moved              string
-	suspicion          region.RollbackSuspicion
+	identityMismatch   string
+	rollbackSuspicion  region.RollbackSuspicion
 	escrowAccount      region.EscrowAccount
-	synced             bool
-	stableUnsynced     crdt.Vector
+	syncedWithPeer     bool
+	stableUnsyncedLogs crdt.Vector
 	world              region.World
-	pins               region.Pins
+	pinnedPrefixes     region.Pins
 
 	// database.mu guards the fields below.
-	pendingWrites int     // the number of transactions that the server has not finished
-	latest        *tables // the tables after the session's last commit
-	closed        bool
+	pendingWrites       int     // the number of transactions that the server has not finished
+	lastCommittedTables *tables // the tables after the session's last commit
+	closed              bool
 }
 
 // Acquire implements writer.Store.
 func (d *simStore) Acquire(ctx context.Context, timeout time.Duration) (writer.Session, error) {
-	time.Sleep(commitTime)
-	s := &session{disk: d, id: uuid.New()}
+	time.Sleep(commitLatency)
+	s := &writerSession{store: d, id: uuid.New()}
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	down := false
-	var holder *session
-	err := d.wait(limited, func() bool {
-		s.restarts, s.disconnects, down = d.restarts, d.disconnects, d.down || d.dead
-		if holder = d.lockHolder; holder != nil && (holder.restarts != d.restarts || holder.broken() && holder.pendingWrites == 0) {
+	var holder *writerSession
+	err := d.waitUntil(limited, func() bool {
+		s.restartsAtConnect, s.disconnectsAtConnect, down = d.restartCount, d.disconnectCount, d.down || d.processKilled
+		if holder = d.lockHolder; holder != nil && (holder.restartsAtConnect != d.restartCount || holder.isDisconnected() && holder.pendingWrites == 0) {
 			holder = nil
 		}
 		if holder == nil && !down {
@@ -63,91 +63,91 @@ func (d *simStore) Acquire(ctx context.Context, timeout time.Duration) (writer.S
 	case err != nil && ctx.Err() != nil:
 		return nil, ctx.Err()
 	case down:
-		return nil, errDown
-	case holder != nil && holder.disk == d:
+		return nil, errDatabaseDown
+	case holder != nil && holder.store == d:
 		return nil, fmt.Errorf("%w: the last session holds the lock", region.ErrUnavailable)
 	case holder != nil:
 		return nil, region.ErrFenced
 	}
-	s.load()
+	s.loadOrCreateTables()
 	return s, nil
 }
 
 // loadOrCreateTables initializes a new session from the database: the head of the region's own log, its progress in
 // other logs, and its recovery state. If the database is empty, it first creates the tables.
-func (s *session) load() {
-	d := s.disk.database
+func (s *writerSession) loadOrCreateTables() {
+	d := s.store.database
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tables == nil {
-		d.tables = newTables(d.name, s.id, d.identity)
+		d.tables = newTables(d.name, s.id, d.instanceID)
 	}
 	t := d.tables
-	s.latest, s.pins = t, t.pins
-	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.suspicion, s.world = t.head, t.head.CommitCount, maps.Clone(t.positions), t.writer, t.suspicion, t.world
-	s.escrowAccount, s.synced = cmp.Or(t.escrowAccount, region.EscrowAccount{Name: t.head.Origin}), t.synced
-	s.stableUnsynced = t.stableUnsynced
-	if t.identity != d.identity {
-		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
+	s.lastCommittedTables, s.pinnedPrefixes = t, t.pinnedPrefixes
+	s.logHead, s.initialCommitCount, s.logPositions, s.lastWriter, s.rollbackSuspicion, s.world = t.logHead, t.logHead.CommitCount, maps.Clone(t.logPositions), t.lastWriterID, t.rollbackSuspicion, t.world
+	s.escrowAccount, s.syncedWithPeer = cmp.Or(t.escrowAccount, region.EscrowAccount{Name: t.logHead.Origin}), t.syncedWithPeer
+	s.stableUnsyncedLogs = t.stableUnsyncedLogs
+	if t.databaseInstanceID != d.instanceID {
+		s.identityMismatch = fmt.Sprintf("the log was begun in database %d and this is %d", t.databaseInstanceID, d.instanceID)
 	}
 }
 
-// broken reports whether the connection has ended. The caller has locked the database.
-func (s *session) broken() bool {
-	return s.closed || s.disk.dead || s.disk.restarts != s.restarts || s.disk.disconnects != s.disconnects
+// isDisconnected reports whether the connection has ended. The caller has locked the database.
+func (s *writerSession) isDisconnected() bool {
+	return s.closed || s.store.processKilled || s.store.restartCount != s.restartsAtConnect || s.store.disconnectCount != s.disconnectsAtConnect
 }
 
-var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUnknownOutcome)
+var errConnectionLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUnknownOutcome)
 
 // EscrowAccount implements writer.Session.
-func (s *session) EscrowAccount() region.EscrowAccount { return s.escrowAccount }
+func (s *writerSession) EscrowAccount() region.EscrowAccount { return s.escrowAccount }
 
 // UnsyncedLogsStableUpTo implements writer.Session.
-func (s *session) UnsyncedLogsStableUpTo() crdt.Vector { return s.stableUnsynced }
+func (s *writerSession) UnsyncedLogsStableUpTo() crdt.Vector { return s.stableUnsyncedLogs }
 
 // SyncedWithPeers implements writer.Session.
-func (s *session) SyncedWithPeers() bool { return s.synced }
+func (s *writerSession) SyncedWithPeers() bool { return s.syncedWithPeer }
 
 // Ping implements writer.Session.
-func (s *session) Ping(context.Context) error { _, err := s.read(); return err }
+func (s *writerSession) Ping(context.Context) error { _, err := s.readTables(); return err }
 
-func (s *session) read() (*tables, error) {
-	t, err := s.disk.read()
-	s.disk.mu.Lock()
-	defer s.disk.mu.Unlock()
-	if s.broken() {
-		return nil, errDown
+func (s *writerSession) readTables() (*tables, error) {
+	t, err := s.store.readTables()
+	s.store.mu.Lock()
+	defer s.store.mu.Unlock()
+	if s.isDisconnected() {
+		return nil, errDatabaseDown
 	}
 	return t, err
 }
 
 // LoadReadSet implements writer.Session. It simulates the row cache: once reads are enabled, only handles and idempotency keys
 // cost a database query.
-func (s *session) LoadReadSet(_ context.Context, rows *state.Rows) (err error) {
-	s.disk.mu.Lock()
-	t := s.latest
-	s.disk.mu.Unlock()
-	if s.shareNumber == 0 || len(rows.Handle)+len(rows.Idempotency) > 0 {
-		t, err = s.read()
+func (s *writerSession) LoadReadSet(_ context.Context, rows *state.Rows) (err error) {
+	s.store.mu.Lock()
+	t := s.lastCommittedTables
+	s.store.mu.Unlock()
+	if s.readableSessionNumber == 0 || len(rows.Handle)+len(rows.Idempotency) > 0 {
+		t, err = s.readTables()
 	}
 	if err == nil {
-		t.fill(rows)
+		t.loadReadSet(rows)
 	}
 	return err
 }
 
 // ReadReceivedEntries implements writer.Session.
-func (s *session) ReadReceivedEntries(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
-	t, err := s.read()
+func (s *writerSession) ReadReceivedEntries(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	t, err := s.readTables()
 	if err != nil {
 		return nil, err
 	}
-	return page(t.entriesFrom(log, from), maxBytes), nil
+	return firstPageOfEntries(t.entriesFrom(log, from), maxBytes), nil
 }
 
 // ReadLogEntry implements writer.Session.
-func (s *session) ReadLogEntry(_ context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error) {
-	t, err := s.read()
+func (s *writerSession) ReadLogEntry(_ context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error) {
+	t, err := s.readTables()
 	if err != nil {
 		return nil, false, err
 	}
@@ -158,44 +158,44 @@ func (s *session) ReadLogEntry(_ context.Context, log crdt.Origin, seq uint64) (
 }
 
 // WasCommitted implements writer.Session.
-func (s *session) WasCommitted(e *region.Entry, head store.LogHead) (bool, error) {
+func (s *writerSession) WasCommitted(e *region.Entry, head store.LogHead) (bool, error) {
 	switch {
-	case s.head.Origin == e.Origin && s.head.Seq == e.Seq && s.head.Checksum == e.Checksum:
+	case s.logHead.Origin == e.Origin && s.logHead.Seq == e.Seq && s.logHead.Checksum == e.Checksum:
 		return true, nil
-	case s.moved == "" && s.head.Origin == head.Origin && s.head.LogHead == head.LogHead && s.head.CommitCount > head.CommitCount:
+	case s.identityMismatch == "" && s.logHead.Origin == head.Origin && s.logHead.LogHead == head.LogHead && s.logHead.CommitCount > head.CommitCount:
 		return false, nil
 	}
 	return false, store.ErrUnknownOutcome
 }
 
 // EnableReads implements writer.Session.
-func (s *session) EnableReads() {
-	if s.shareNumber == 0 {
-		s.disk.sessions++
-		s.shareNumber = s.disk.sessions
+func (s *writerSession) EnableReads() {
+	if s.readableSessionNumber == 0 {
+		s.store.numReadableSessions++
+		s.readableSessionNumber = s.store.numReadableSessions
 	}
-	s.advance(s.head)
+	s.advanceLogHead(s.logHead)
 }
 
 // advanceLogHead records the new end of the region's log after a durable commit, and makes the commit visible to
 // readers.
-func (s *session) advance(to store.LogHead) {
-	s.disk.change(func() {
-		if s.head = to; s.shareNumber > 0 {
-			s.disk.visible = visibleCommit{s, s.latest, to.CommitCount}
+func (s *writerSession) advanceLogHead(to store.LogHead) {
+	s.store.updateAndNotify(func() {
+		if s.logHead = to; s.readableSessionNumber > 0 {
+			s.store.lastVisibleCommit = visibleCommit{s, s.lastCommittedTables, to.CommitCount}
 		}
 	})
 }
 
 // Close implements writer.Session.
-func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
+func (s *writerSession) Close() { s.store.updateAndNotify(func() { s.closed = true }) }
 
 // The accessors below implement writer.Session.
 
-func (s *session) ID() uuid.UUID                                 { return s.id }
-func (s *session) PreviousSessionID() uuid.UUID                  { return s.lastWriter }
-func (s *session) DatabaseMismatchReason() string                { return s.moved }
-func (s *session) RollbackSuspicion() region.RollbackSuspicion   { return s.suspicion }
-func (s *session) Membership() region.World                      { return s.world }
-func (s *session) Head() store.LogHead                           { return s.head }
-func (s *session) Positions() map[crdt.Origin]region.LogProgress { return s.positions }
+func (s *writerSession) ID() uuid.UUID                                 { return s.id }
+func (s *writerSession) PreviousSessionID() uuid.UUID                  { return s.lastWriter }
+func (s *writerSession) DatabaseMismatchReason() string                { return s.identityMismatch }
+func (s *writerSession) RollbackSuspicion() region.RollbackSuspicion   { return s.rollbackSuspicion }
+func (s *writerSession) Membership() region.World                      { return s.world }
+func (s *writerSession) Head() store.LogHead                           { return s.logHead }
+func (s *writerSession) Positions() map[crdt.Origin]region.LogProgress { return s.logPositions }

@@ -15,84 +15,84 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func (w *World) stockFor(key string) *audit.StockChecker {
-	if w.stocks[key] == nil {
-		w.stocks[key] = &audit.StockChecker{Key: key}
+func (w *World) stockCheckerFor(key string) *audit.StockChecker {
+	if w.stockCheckers[key] == nil {
+		w.stockCheckers[key] = &audit.StockChecker{Key: key}
 	}
-	return w.stocks[key]
+	return w.stockCheckers[key]
 }
 
 // runStockCommand implements the schedule command "stock". Its verbs add units ("add"), buy units ("take"), buy units
 // in a batch that also claims a handle ("order"), withhold a region's units from sale ("freeze"), and release or
 // discard the withheld units ("drop").
-func (w *World) stockCommand(words []string) {
+func (w *World) runStockCommand(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
-		w.mayFreeze, w.machine(at).frozenAt = true, time.Now()
-		w.record.running.Go(func() { w.call(at, request.Request{Method: "POST", Path: "/freeze"}) })
+		w.stockMayBeFrozen, w.machine(at).stockFrozenAt = true, time.Now()
+		w.recorder.pendingRequests.Go(func() { w.sendUnrecorded(at, request.Request{Method: "POST", Path: "/freeze"}) })
 		return
 	}
 	key := words[2]
 	n, _ := strconv.ParseInt(words[3], 10, 64)
-	s := w.stockFor(key)
-	ask := stockWrite("/stock/"+key+"/"+what, n)
+	s := w.stockCheckerFor(key)
+	ask := newStockRequest("/stock/"+key+"/"+what, n)
 	switch what {
 	case "order":
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
-			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
+			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.elapsedNanos())}
 	case "drop":
-		whole := len(w.lostLogs)+len(w.forceRemoved) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
-		w.record.running.Go(func() { w.releaseOrDrop(at, key, whole) })
+		whole := len(w.lostLogs)+len(w.forceRemovedRegions) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
+		w.recorder.pendingRequests.Go(func() { w.releaseOrDropFrozenStock(at, key, whole) })
 		return
 	}
-	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.BeginWrite(what == "add", n)) })
+	w.recorder.pendingRequests.Go(func() { w.sendStockWrite(at, ask, s.BeginWrite(what == "add", n)) })
 }
 
 // releaseOrDropFrozenStock resolves the frozen (withheld) units of the stock key. If whole is true, no sale can have
 // been lost, so it puts them all back on sale. Otherwise it discards them.
-func (w *World) releaseOrDrop(at, key string, whole bool) {
+func (w *World) releaseOrDropFrozenStock(at, key string, whole bool) {
 	var l audit.StockLevel
 	if whole {
 		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, l.Frozen stays 0, so the release discards all frozen units
 	}
-	w.call(at, stockWrite("/release/"+key, l.FrozenUnits))
+	w.sendUnrecorded(at, newStockRequest("/release/"+key, l.FrozenUnits))
 }
 
 // hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
 // sales may exist only on its own disks.
 func (w *World) hasUnfinishedRemoval() bool {
-	names := topologyOf(w.latestTopology).RegionNames()
+	names := parseTopologyArgs(w.latestTopologyArgs).RegionNames()
 	for name, m := range w.machines {
-		if m.voteFile == nil && !m.left && !slices.Contains(names, name) {
+		if m.voteFile == nil && !m.decommissioned && !slices.Contains(names, name) {
 			return true
 		}
 	}
 	return false
 }
 
-func stockWrite(path string, n int64) request.Request {
+func newStockRequest(path string, n int64) request.Request {
 	return request.Request{Method: "POST", Path: path, Body: fmt.Appendf(nil, `{"by":%d}`, n)}
 }
 
 // sendStockWrite sends req to the given region and passes the outcome to finish: Durable for status 200, Unknown for
 // 504 or no response, and Refused otherwise.
 func (w *World) sendStockWrite(at string, req request.Request, finish func(audit.WriteOutcome)) {
-	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.call(at, req)])
+	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.sendUnrecorded(at, req)])
 }
 
 // permitOverselling exempts stocks from the check against overselling if the coming restore of the machine rolls back
 // its record of their sales, and the region cannot detect the restore.
-func (w *World) permitOversales(m *machine, how string) {
+func (w *World) permitOverselling(m *machine, how string) {
 	if m.detectsRestore(how) {
 		return
 	}
-	was, is := m.backup.tables, m.database.current()
-	for key, s := range w.stocks {
-		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.escrowAccount != was.escrowAccount || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key)))
+	was, is := m.backup.tables, m.database.currentTables()
+	for key, s := range w.stockCheckers {
+		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.escrowAccount != was.escrowAccount || !maps.Equal(is.stockTotalsOfRegion(m.name, key), was.stockTotalsOfRegion(m.name, key)))
 	}
 }
 
-func (t *tables) totalsOf(name, key string) crdt.Stock {
+func (t *tables) stockTotalsOfRegion(name, key string) crdt.Stock {
 	own := maps.Clone(t.rows.Stock(key))
 	maps.DeleteFunc(own, func(line crdt.Line, _ int64) bool { return line.Till.Region != name })
 	return own
@@ -105,13 +105,13 @@ func (w *World) checkStocks() error {
 	if len(w.regions()) == 0 {
 		return nil // every region is lost
 	}
-	for _, key := range slices.Sorted(maps.Keys(w.stocks)) {
-		s, at := w.stocks[key], w.regions()[0]
-		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.forceRemoved) > 0 || w.mayFreeze || w.unconfirmed
+	for _, key := range slices.Sorted(maps.Keys(w.stockCheckers)) {
+		s, at := w.stockCheckers[key], w.regions()[0]
+		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.forceRemovedRegions) > 0 || w.stockMayBeFrozen || w.startedWithStaleStream
 		l := w.stockLevel(at, key)
 		err := s.CheckFrozenUnits(l, func(string) bool { return s.MayLoseUnits })
 		// After buyAllStock nothing is on sale, so the recorded additions and sales must explain an empty stock.
-		if err := cmp.Or(err, w.release(key, s.ReleasableUnits(l.StockLevel)), w.buyAll(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
+		if err := cmp.Or(err, w.releaseFrozenStock(key, s.ReleasableUnits(l.StockLevel)), w.buyAllStock(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
 			return err
 		}
 	}
@@ -121,8 +121,8 @@ func (w *World) checkStocks() error {
 // releaseFrozenStock puts n frozen (withheld) units back on sale. It sends the same request to all regions
 // concurrently, and repeats that until nothing is frozen. It does nothing if a region is permanently lost, because a
 // release needs every region.
-func (w *World) release(key string, n int64) error {
-	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.latestTopology).Regions); time.Sleep(3 * time.Second) {
+func (w *World) releaseFrozenStock(key string, n int64) error {
+	for begun := time.Now(); len(w.regions()) == len(parseTopologyArgs(w.latestTopologyArgs).Regions); time.Sleep(3 * time.Second) {
 		l := w.stockLevel(w.regions()[0], key)
 		if l.FrozenUnits == 0 {
 			break
@@ -132,7 +132,7 @@ func (w *World) release(key string, n int64) error {
 		}
 		var all sync.WaitGroup
 		for _, name := range w.regions() {
-			all.Go(func() { w.call(name, stockWrite("/release/"+key, n)) })
+			all.Go(func() { w.sendUnrecorded(name, newStockRequest("/release/"+key, n)) })
 		}
 		all.Wait()
 	}
@@ -140,7 +140,7 @@ func (w *World) release(key string, n int64) error {
 }
 
 // buyAllStock buys, through the given region, all units of the stock key that the running regions hold.
-func (w *World) buyAll(at, key string) error {
+func (w *World) buyAllStock(at, key string) error {
 	for begun := time.Now(); ; time.Sleep(time.Second) {
 		l, n := w.stockLevel(at, key), int64(0)
 		for _, name := range w.regions() {
@@ -152,20 +152,20 @@ func (w *World) buyAll(at, key string) error {
 		if time.Since(begun) > recoveryTimeout {
 			return audit.BrokenPromisef("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
 		}
-		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.stocks[key].BeginWrite(false, n))
+		w.sendStockWrite(at, newStockRequest("/stock/"+key+"/take", n), w.stockCheckers[key].BeginWrite(false, n))
 	}
 }
 
 func (w *World) stockLevel(at, key string) (l audit.StockLevel) {
 	if err := eventually(recoveryTimeout, func() error { return w.getJSON(at, "/stock/"+key, &l) }); err != nil {
-		w.withLock(func() { w.fail("served again", "cannot read the stock %s: %v", key, err) })
+		w.withLock(func() { w.recordViolation("served again", "cannot read the stock %s: %v", key, err) })
 	}
 	return l
 }
 
 // transferTriggerEvents returns the event "donates", for which schedules can wait, if the log entry transfers stock to
 // another region's escrow account.
-func transferEvents(e *region.Entry) []string {
+func transferTriggerEvents(e *region.Entry) []string {
 	for _, ev := range e.Events {
 		for line := range ev.Stock {
 			if line.Move == crdt.Given {

@@ -22,14 +22,14 @@ type simStore struct {
 	memrows.Reader
 	partitionSize uint64 // the number of entries per log partition
 
-	dead     bool // whether the process was killed; database.mu guards this field and those below
-	sessions int
-	visible  visibleCommit
+	processKilled       bool // whether the process was killed; database.mu guards this field and those below
+	numReadableSessions int
+	lastVisibleCommit   visibleCommit
 }
 
 // visibleCommit is the last commit that the writer knows to be durable.
 type visibleCommit struct {
-	session     *session
+	session     *writerSession
 	tables      *tables
 	commitCount int64
 }
@@ -37,24 +37,24 @@ type visibleCommit struct {
 // readDurable returns tables that the writer knows to be durable, and that include every commit known at the time of
 // the call.
 func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
-	time.Sleep(readTime)
+	time.Sleep(readLatency)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	d.mu.Lock()
-	asked := d.visible
+	asked := d.lastVisibleCommit
 	d.mu.Unlock()
-	waited := d.wait(ctx, func() bool {
+	waited := d.waitUntil(ctx, func() bool {
 		t = d.tables
-		switch now := d.visible; {
-		case d.down || d.dead || t == nil || now.session == nil, now.session != asked.session && now.session.initialCommitCount < asked.commitCount:
-			err = errDown
+		switch now := d.lastVisibleCommit; {
+		case d.down || d.processKilled || t == nil || now.session == nil, now.session != asked.session && now.session.initialCommitCount < asked.commitCount:
+			err = errDatabaseDown
 			return true
 		default:
-			return t.writer == now.session.id && asked.commitCount <= t.head.CommitCount && t.head.CommitCount <= now.commitCount
+			return t.lastWriterID == now.session.id && asked.commitCount <= t.logHead.CommitCount && t.logHead.CommitCount <= now.commitCount
 		}
 	})
 	if err == nil && waited != nil {
-		err = errDown
+		err = errDatabaseDown
 	}
 	return t, err
 }
@@ -63,7 +63,7 @@ func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
 // database.
 func (d *simStore) readCached(ctx context.Context) (*tables, error) {
 	d.mu.Lock()
-	now := d.visible
+	now := d.lastVisibleCommit
 	known := now.session != nil && !now.session.closed
 	d.mu.Unlock()
 	if known {
@@ -79,8 +79,8 @@ func (d *simStore) Digest(ctx context.Context, _ region.Class, _ int) (region.Di
 	if err != nil {
 		return region.Digest{}, err
 	}
-	all := region.ClassDigest{Rows: int64(len(t.replicatedRows())), Digest: strconv.FormatUint(t.digest(), 16)}
-	return region.Digest{Region: d.name, Vector: t.applied().String(), Classes: map[string]region.ClassDigest{"all": all}}, nil
+	all := region.ClassDigest{Rows: int64(len(t.replicatedRows())), Digest: strconv.FormatUint(t.computeDigest(), 16)}
+	return region.Digest{Region: d.name, Vector: t.appliedVector().String(), Classes: map[string]region.ClassDigest{"all": all}}, nil
 }
 
 func (d *simStore) Ledger(ctx context.Context) (rows []region.LedgerRow, err error) {
@@ -106,8 +106,8 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.MaxPurgedStamp, EstimatedRows: int64(len(t.rows)), Format: format.Initial}
-	own := t.head
+	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.logPositions), StampFloor: t.logHead.MaxPurgedStamp, EstimatedRows: int64(len(t.rows)), Format: format.Initial}
+	own := t.logHead
 	head.Logs[own.Origin] = region.LogProgress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
 		if at.LifecyclePart == "" {
@@ -115,10 +115,10 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 		}
 	}
 	head.Format, head.HasDeletions = max(head.Format, own.MaxAppliedFormat), own.MaxAppliedFormat > 0
-	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), UnappliedEntries: sequence(t.unapplied())})
+	return use(writer.Snapshot{Header: head, Rows: sliceIterator(t.replicatedRows().Sorted()), UnappliedEntries: sliceIterator(t.unappliedEntries())})
 }
 
-func sequence[T any](all []T) iter.Seq2[T, error] {
+func sliceIterator[T any](all []T) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for _, one := range all {
 			if !yield(one, nil) {
@@ -131,17 +131,17 @@ func sequence[T any](all []T) iter.Seq2[T, error] {
 // readLatest returns the current tables, even if the writer does not yet know that they are durable.
 func (d *simStore) readLatest() (*tables, error) {
 	d.mu.Lock()
-	dead := d.dead
+	dead := d.processKilled
 	d.mu.Unlock()
 	if dead {
-		return nil, errDown
+		return nil, errDatabaseDown
 	}
-	return d.read()
+	return d.readTables()
 }
 
 // RegisterAndListPeers implements node.Store.
 func (d *simStore) RegisterAndListPeers(_ context.Context, names []string) (peers []store.Peer, err error) {
-	err = d.edit(func(t *tables) {
+	err = d.editTables(func(t *tables) {
 		for _, name := range names {
 			if _, known := t.peers[name]; !known {
 				t.peers[name] = store.Peer{Region: name, HoldsLogRetention: true, LastReportAt: time.Now(), StoredUpTo: crdt.Vector{}, AppliedUpTo: crdt.Vector{}}
@@ -157,17 +157,17 @@ func (d *simStore) RegisterAndListPeers(_ context.Context, names []string) (peer
 
 // SavePeers implements node.Store.
 func (d *simStore) SavePeers(_ context.Context, peers []store.Peer) error {
-	return d.edit(func(t *tables) {
+	return d.editTables(func(t *tables) {
 		for _, p := range peers {
 			if p.LogHead.Origin == (crdt.Origin{}) {
 				p.LogHead = t.peers[p.Region].LogHead
 			}
-			if p.HoldsLogRetention && d.deregistered[p.Region] && !t.peers[p.Region].HoldsLogRetention {
+			if p.HoldsLogRetention && d.everDeregisteredPeers[p.Region] && !t.peers[p.Region].HoldsLogRetention {
 				d.reregisteredAt[p.Region] = time.Now()
 			}
 			t.peers[p.Region] = p
 			if !p.HoldsLogRetention {
-				d.deregistered[p.Region] = true
+				d.everDeregisteredPeers[p.Region] = true
 			}
 		}
 		d.ranWithoutPeers = d.ranWithoutPeers || len(peers) > 0 && !slices.ContainsFunc(peers, func(p store.Peer) bool { return p.HoldsLogRetention })
@@ -186,14 +186,14 @@ func (d *simStore) LoadVote(context.Context) (region.Vote, int64, error) {
 // SaveVote implements election.Store.
 func (d *simStore) SaveVote(ctx context.Context, v region.Vote, revision int64) error {
 	d.mu.Lock()
-	run := d.restarts
+	run := d.restartCount
 	d.mu.Unlock()
 	if _, err := d.readLatest(); err != nil {
 		return err
 	}
 	done := make(chan error, 1)
 	go func() {
-		time.Sleep(commitTime)
+		time.Sleep(commitLatency)
 		done <- d.transact(run, func(t *tables) error {
 			if t.voteVersion != revision {
 				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
@@ -213,12 +213,12 @@ func (d *simStore) SaveVote(ctx context.Context, v region.Vote, revision int64) 
 
 // editTables changes the tables outside the writer's session, as background tasks do. Simulated stalls and a full disk
 // do not affect it.
-func (d *simStore) edit(change func(*tables)) error {
+func (d *simStore) editTables(change func(*tables)) error {
 	if _, err := d.readLatest(); err != nil {
 		return err
 	}
 	lost := false // whether the database was destroyed during the read above
-	d.change(func() {
+	d.updateAndNotify(func() {
 		if lost = d.tables == nil; lost {
 			return
 		}
@@ -227,21 +227,21 @@ func (d *simStore) edit(change func(*tables)) error {
 		d.tables = next
 	})
 	if lost {
-		return errDown
+		return errDatabaseDown
 	}
 	return nil
 }
 
 // PurgeIdempotencyKeys implements gc.Store.
 func (d *simStore) PurgeIdempotencyKeys(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
-	if t, err := d.readLatest(); err != nil || len(t.keyStoredAt) == 0 {
+	if t, err := d.readLatest(); err != nil || len(t.idempotencyKeyTimes) == 0 {
 		return 0, err
 	}
-	err = d.edit(func(t *tables) {
-		for key, at := range t.keyStoredAt {
+	err = d.editTables(func(t *tables) {
+		for key, at := range t.idempotencyKeyTimes {
 			if time.Since(at) > age && deleted < limit {
-				delete(t.idempotency, key)
-				delete(t.keyStoredAt, key)
+				delete(t.idempotencyResults, key)
+				delete(t.idempotencyKeyTimes, key)
 				deleted++
 			}
 		}

@@ -20,43 +20,43 @@ import (
 // tables is the content of a region's database after a commit. It is immutable: each commit makes a copy, so that
 // backups, snapshots and readers can keep a reference.
 type tables struct {
-	head            store.LogHead
-	writer          uuid.UUID // the session that committed last
-	identity        int       // the database instance in which the current log began; a mismatch reveals a restored dump
-	suspicion       region.RollbackSuspicion
-	escrowAccount   region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
-	synced          bool
-	stableUnsynced  crdt.Vector
-	rolledBack      crdt.Vector // what the database had applied before restores that the region has not detected
-	world           region.World
-	pins            region.Pins
-	knownPins       region.Pins
-	keyStoredAt     map[string]time.Time // when each idempotency key was stored
-	positions       map[crdt.Origin]region.LogProgress
-	entries         map[crdt.Origin][]*region.Entry
-	partitionedUpTo map[crdt.Origin]uint64 // for each log, the highest sequence number for which a table partition exists
-	rows            memrows.Rows
-	edited          map[string]crdt.Vector // the applied vector at the last change of each text
-	idempotency     map[string]state.StoredResult
-	ledger          map[state.LedgerKey]state.EventCounts
-	conflicts       []state.Conflict
-	peers           map[string]store.Peer
-	vote            region.Vote
-	voteVersion     int64 // the number of times the vote was saved, for fencing
+	logHead               store.LogHead
+	lastWriterID          uuid.UUID // the session that committed last
+	databaseInstanceID    int       // the database instance in which the current log began; a mismatch reveals a restored dump
+	rollbackSuspicion     region.RollbackSuspicion
+	escrowAccount         region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
+	syncedWithPeer        bool
+	stableUnsyncedLogs    crdt.Vector
+	appliedBeforeRollback crdt.Vector // what the database had applied before restores that the region has not detected
+	world                 region.World
+	pinnedPrefixes        region.Pins
+	knownPinnedPrefixes   region.Pins
+	idempotencyKeyTimes   map[string]time.Time // when each idempotency key was stored
+	logPositions          map[crdt.Origin]region.LogProgress
+	entries               map[crdt.Origin][]*region.Entry
+	lastSeqWithPartition  map[crdt.Origin]uint64 // for each log, the highest sequence number for which a table partition exists
+	rows                  memrows.Rows
+	textVersions          map[string]crdt.Vector // the applied vector at the last change of each text
+	idempotencyResults    map[string]state.StoredResult
+	ledger                map[state.LedgerKey]state.EventCounts
+	conflicts             []state.Conflict
+	peers                 map[string]store.Peer
+	vote                  region.Vote
+	voteVersion           int64 // the number of times the vote was saved, for fencing
 }
 
 // newTables returns the tables of a new database, as the region's first session creates them.
 func newTables(name string, by uuid.UUID, identity int) *tables {
-	t := (&tables{writer: by, identity: identity, suspicion: region.SuspectEmptyDatabase, world: region.World{Digest: "none"}}).clone()
-	t.head.Origin = crdt.Origin{Region: name, Epoch: 1}
+	t := (&tables{lastWriterID: by, databaseInstanceID: identity, rollbackSuspicion: region.SuspectEmptyDatabase, world: region.World{Digest: "none"}}).clone()
+	t.logHead.Origin = crdt.Origin{Region: name, Epoch: 1}
 	return t
 }
 
 func (t *tables) clone() *tables {
 	c := *t
-	c.positions, c.entries, c.rows = cloneMap(t.positions), cloneMap(t.entries), cloneMap(t.rows)
-	c.idempotency, c.ledger, c.peers = cloneMap(t.idempotency), cloneMap(t.ledger), cloneMap(t.peers)
-	c.edited, c.partitionedUpTo, c.keyStoredAt = cloneMap(t.edited), cloneMap(t.partitionedUpTo), cloneMap(t.keyStoredAt)
+	c.logPositions, c.entries, c.rows = cloneMap(t.logPositions), cloneMap(t.entries), cloneMap(t.rows)
+	c.idempotencyResults, c.ledger, c.peers = cloneMap(t.idempotencyResults), cloneMap(t.ledger), cloneMap(t.peers)
+	c.textVersions, c.lastSeqWithPartition, c.idempotencyKeyTimes = cloneMap(t.textVersions), cloneMap(t.lastSeqWithPartition), cloneMap(t.idempotencyKeyTimes)
 	return &c
 }
 
@@ -70,7 +70,7 @@ func cloneMap[K comparable, V any](m map[K]V) map[K]V {
 // createPartitions creates the log partitions that entries need.
 func (t *tables) createPartitions(entries []*region.Entry) {
 	for _, e := range entries {
-		t.partitionedUpTo[e.Origin] = max(t.partitionedUpTo[e.Origin], e.Seq)
+		t.lastSeqWithPartition[e.Origin] = max(t.lastSeqWithPartition[e.Origin], e.Seq)
 	}
 }
 
@@ -89,32 +89,32 @@ func (t *tables) entriesFrom(log crdt.Origin, from uint64) []*region.Entry {
 	return kept[i:]
 }
 
-// applied returns the region's version vector.
-func (t *tables) applied() crdt.Vector {
-	v := crdt.Vector{t.head.Origin: t.head.Seq}
-	for log, p := range t.positions {
+// appliedVector returns the region's version vector.
+func (t *tables) appliedVector() crdt.Vector {
+	v := crdt.Vector{t.logHead.Origin: t.logHead.Seq}
+	for log, p := range t.logPositions {
 		v[log] = p.Applied
 	}
 	return v
 }
 
-// stored returns the last stored entry of each log, whether applied or not. The receiver may be nil.
-func (t *tables) stored() crdt.Vector {
+// storedVector returns the last stored entry of each log, whether applied or not. The receiver may be nil.
+func (t *tables) storedVector() crdt.Vector {
 	if t == nil {
 		return crdt.Vector{}
 	}
-	v := crdt.Vector{t.head.Origin: t.head.Seq}
-	for log, p := range t.positions {
+	v := crdt.Vector{t.logHead.Origin: t.logHead.Seq}
+	for log, p := range t.logPositions {
 		v[log] = p.Stored
 	}
 	return v
 }
 
-// fill loads the rows in a transaction's read set.
-func (t *tables) fill(rows *state.Rows) {
+// loadReadSet loads the rows in a transaction's read set.
+func (t *tables) loadReadSet(rows *state.Rows) {
 	t.rows.LoadReadSet(rows)
 	for key, cell := range rows.Idempotency {
-		cell.Old, cell.New = t.idempotency[key], t.idempotency[key]
+		cell.Old, cell.New = t.idempotencyResults[key], t.idempotencyResults[key]
 	}
 }
 
@@ -140,12 +140,12 @@ func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) 
 		}
 		for _, c := range sent {
 			if t.rows.Apply(c); c.Class == region.Text {
-				t.edited[c.Key] = t.applied()
+				t.textVersions[c.Key] = t.appliedVector()
 			}
 		}
-		t.head.MaxAppliedFormat = max(t.head.MaxAppliedFormat, version)
+		t.logHead.MaxAppliedFormat = max(t.logHead.MaxAppliedFormat, version)
 		for key, response := range once {
-			t.idempotency[key], t.keyStoredAt[key] = response, cmp.Or(t.keyStoredAt[key], time.Now())
+			t.idempotencyResults[key], t.idempotencyKeyTimes[key] = response, cmp.Or(t.idempotencyKeyTimes[key], time.Now())
 		}
 		for ledgerKey, tally := range tallies {
 			t.addToLedger(ledgerKey, tally)
@@ -187,15 +187,15 @@ var digestSeed = maphash.MakeSeed()
 // pace.
 func (t *tables) comparableRows() []string {
 	rows := t.replicatedRows()
-	if t.head.MaxAppliedFormat >= format.Erasure {
+	if t.logHead.MaxAppliedFormat >= format.Erasure {
 		rows = maps.Clone(rows)
 		maps.DeleteFunc(rows, func(_ memrows.RowID, row state.Row) bool { return memrows.IsReleasedHandle(row) })
 	}
 	return rows.FormatForComparison()
 }
 
-// digest returns a hash of the rows that must be equal in regions with the same vector (I7).
-func (t *tables) digest() (sum uint64) {
+// computeDigest returns a hash of the rows that must be equal in regions with the same vector (I7).
+func (t *tables) computeDigest() (sum uint64) {
 	for _, row := range t.comparableRows() {
 		sum += maphash.String(digestSeed, row)
 	}

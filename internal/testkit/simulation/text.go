@@ -20,14 +20,14 @@ type textVersion struct {
 // discardStaleText discards the client's version of a text if it covers an entry whose sequence number was reused.
 // Nothing is guaranteed for an edit of such a version (docs/guarantees.md).
 func (c *client) discardStaleText(key string, reused map[crdt.Origin][]seqReuse) {
-	shown := c.texts[key]
+	shown := c.lastSeenTexts[key]
 	seen, err := crdt.ParseVector(shown.Vector)
 	if err != nil {
 		panic(err)
 	}
 	for log, reuses := range reused {
-		if slices.ContainsFunc(reuses, func(r seqReuse) bool { return seen[log] >= r.from && shown.requestedAt < r.at }) {
-			delete(c.texts, key)
+		if slices.ContainsFunc(reuses, func(r seqReuse) bool { return seen[log] >= r.firstSeq && shown.requestedAt < r.reusedAt }) {
+			delete(c.lastSeenTexts, key)
 		}
 	}
 }
@@ -35,16 +35,16 @@ func (c *client) discardStaleText(key string, reused map[crdt.Origin][]seqReuse)
 // buildEdit builds the body of a text edit against the version of the text that the client saw last. The inserted word
 // is unique.
 func (c *client) buildEdit(q *clientRequest, now int64) {
-	at, err := strconv.Atoi(q.splice[0])
+	at, err := strconv.Atoi(q.textEditArgs[0])
 	if err != nil {
 		panic(err)
 	}
-	taken, err := strconv.Atoi(q.splice[1])
+	taken, err := strconv.Atoi(q.textEditArgs[1])
 	if err != nil {
 		panic(err)
 	}
-	op := workload.Op{Key: q.key, InsertedWord: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
-	op.ReplaceWords(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
+	op := workload.Op{Key: q.key, InsertedWord: fmt.Sprintf("%s-%d-%d ", q.textEditArgs[2], c.sessionID, now)}
+	op.ReplaceWords(c.lastSeenTexts[q.key].Text, c.lastSeenTexts[q.key].Vector, at, taken)
 	q.request, q.deletedText = op.Request, op.DeletedText
 }
 
@@ -58,5 +58,5 @@ func (c *client) rememberText(q clientRequest, status int, body []byte, asked in
 	if err != nil {
 		panic(err)
 	}
-	c.texts[q.key] = textVersion{shown, asked}
+	c.lastSeenTexts[q.key] = textVersion{shown, asked}
 }

@@ -17,7 +17,7 @@ import (
 // There is no bound once a region was de-registered or force-removed, because its peers then delete records without
 // waiting for its TTL extensions.
 func (w *World) maxExpirySkew() time.Duration {
-	if len(w.forceRemoved) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
+	if len(w.forceRemovedRegions) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
 		return audit.UnboundedClockSkew
 	}
 	if w.maxSkew+w.maxRTT == 0 {
@@ -28,23 +28,23 @@ func (w *World) maxExpirySkew() time.Duration {
 
 // farFutureThreshold is the longest that the final checks wait for a future timestamp or expiry to pass. Tombstones and
 // expiries that lie further ahead may remain.
-const farFuture = 90 * time.Second
+const farFutureThreshold = 90 * time.Second
 
 // checkTombstonesCollected waits until no region has rows of deleted or expired records. It is skipped if a region is
 // permanently lost, which blocks garbage collection.
 func (w *World) checkTombstonesCollected() error {
-	if len(w.regions()) < len(topologyOf(w.latestTopology).Regions) {
+	if len(w.regions()) < len(parseTopologyArgs(w.latestTopologyArgs).Regions) {
 		return nil
 	}
-	before := time.Now().Add(farFuture)
-	return eventually(farFuture+recoveryTimeout, func() error { return w.checkNoTombstones(before) })
+	before := time.Now().Add(farFutureThreshold)
+	return eventually(farFutureThreshold+recoveryTimeout, func() error { return w.checkNoTombstones(before) })
 }
 
 // checkNoTombstones returns an error if a region still has a record's tombstone, or an expiry earlier than the given
 // time. Data rows need no check here: if they outlasted their tombstone, reads would show them.
 func (w *World) checkNoTombstones(before time.Time) error {
 	for _, name := range w.regions() {
-		t := w.machines[name].database.current()
+		t := w.machines[name].database.currentTables()
 		if t == nil {
 			continue
 		}

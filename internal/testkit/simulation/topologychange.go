@@ -13,15 +13,15 @@ func (g *electionGenerator) changeTopology() {
 	was := g.voters()
 	well := g.chanceInTen(6)
 	if well {
-		g.add("heal")
-		g.repairSome(10)
-		g.pause(100, 3000, 8000)
+		g.addStep("heal")
+		g.repairRandomVoters(10)
+		g.pauseRandomly(100, 3000, 8000)
 	}
 	g.topologyArgs = slices.Clone(g.topologyArgs)
 	verb := g.pick("change", "change", "configure")
 	switch kind := g.IntN(8); {
 	case kind < 2:
-		g.reassign()
+		g.reassignShards()
 	case kind == 2:
 		g.topologyArgs[2] = fmt.Sprint(1 + g.IntN(9))
 	case kind < 5 && len(g.regions) < 5:
@@ -42,10 +42,10 @@ func (g *electionGenerator) changeTopology() {
 	g.Shuffle(len(parties), func(i, j int) { parties[i], parties[j] = parties[j], parties[i] })
 	for _, name := range parties {
 		g.deployTopology(name, verb, slices.Contains(was, name))
-		g.pause(10, 300, 3000, 6000)
-		g.handleRequests(2)
+		g.pauseRandomly(10, 300, 3000, 6000)
+		g.addHandleRequests(2)
 		if g.chanceInTen(1) {
-			g.add("%s", g.fault(g.pick(g.voters()...)))
+			g.addStep("%s", g.randomFaultCommand(g.pick(g.voters()...)))
 		}
 	}
 }
@@ -56,11 +56,11 @@ func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
 	if !runs {
 		verb = "configure"
 	}
-	g.add("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
+	g.addStep("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
 }
 
 // reassignShards changes which regions own the shards of handles (unique names) in topology.yaml.
-func (g *electionGenerator) reassign() {
+func (g *electionGenerator) reassignShards() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	g.topologyArgs[1] = strings.Join(append(owners[1:], owners[0]), ",")
 	if g.chanceInTen(3) {
@@ -87,8 +87,8 @@ func (g *electionGenerator) removeRegion(well bool) {
 	g.topologyArgs[0] = strings.Join(g.regions, ",")
 	g.topologyArgs[1] = g.topologyArgs[0]
 	if !well && gone == g.victim && g.chanceInTen(5) {
-		g.add("%s %s", g.pick("kill", "destroy", "partition"), gone)
-		g.pause(100, 4000)
+		g.addStep("%s %s", g.pick("kill", "destroy", "partition"), gone)
+		g.pauseRandomly(100, 4000)
 		g.topologyArgs[4] = fmt.Sprint(g.nextID) // raising the topology's generation number force-removes the omitted region
 	}
 }

@@ -12,26 +12,26 @@ import (
 // entries that they lack.
 func (m *machine) detectsRestore(how string) bool {
 	h, _ := m.stream.snapshot()
-	was := m.backup.tables.head
-	shows := h.origin.Epoch > was.Origin.Epoch || h.origin == was.Origin && h.next() > was.Seq+1
+	was := m.backup.tables.logHead
+	shows := h.origin.Epoch > was.Origin.Epoch || h.origin == was.Origin && h.nextSeq() > was.Seq+1
 	return how == "dump" || how == "database" && shows
 }
 
-// noteApplied records what the database has applied, before it is replaced.
-func (m *machine) noteApplied() {
-	if t := m.database.current(); t != nil {
-		m.applied = m.applied.Clone()
-		m.applied.Join(t.applied())
+// noteAppliedVector records what the database has applied, before it is replaced.
+func (m *machine) noteAppliedVector() {
+	if t := m.database.currentTables(); t != nil {
+		m.appliedByPreviousDatabases = m.appliedByPreviousDatabases.Clone()
+		m.appliedByPreviousDatabases.Join(t.appliedVector())
 	}
 }
 
 // restoredTables returns a copy of the backup's tables. If the region cannot detect the restore, the copy records what
 // had been applied before, so that the checks can permit the resulting anomalies.
 func (m *machine) restoredTables(how string) *tables {
-	m.noteApplied()
+	m.noteAppliedVector()
 	t := m.backup.tables.clone()
-	if !m.detectsRestore(how) && t.synced {
-		t.rolledBack = m.applied
+	if !m.detectsRestore(how) && t.syncedWithPeer {
+		t.appliedBeforeRollback = m.appliedByPreviousDatabases
 	}
 	return t
 }
@@ -41,26 +41,26 @@ func (m *machine) restoredTables(how string) *tables {
 // tombstone.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
-	if t := w.machines[e.Origin.Region].database.current(); t != nil && !e.Origin.Unsynced() {
-		rolledBack = t.rolledBack
+	if t := w.machines[e.Origin.Region].database.currentTables(); t != nil && !e.Origin.Unsynced() {
+		rolledBack = t.appliedBeforeRollback
 	}
 	missed := func(d region.Position) bool {
 		return d.Origin != e.Origin && e.Deps[d.Origin] < d.Seq && d.Seq <= rolledBack[d.Origin]
 	}
 	for _, ev := range e.Events {
 		ref := region.Ref{Class: ev.Class(), Key: ev.Key}
-		if slices.ContainsFunc(w.deletions[ref], missed) {
-			w.diverged[ref] = true
+		if slices.ContainsFunc(w.deletionPositions[ref], missed) {
+			w.recordsAllowedToDiverge[ref] = true
 		}
 		if ev.Kind == region.RecordDelete {
-			w.deletions[ref] = append(w.deletions[ref], region.Position{Origin: e.Origin, Seq: e.Seq})
+			w.deletionPositions[ref] = append(w.deletionPositions[ref], region.Position{Origin: e.Origin, Seq: e.Seq})
 		}
 	}
 }
 
-// mayDiverge reports whether the given record is exempt from all checks; see noteDeletions.
-func (w *World) mayDiverge(class, key string) bool {
-	for ref := range w.diverged {
+// recordMayDiverge reports whether the given record is exempt from all checks; see noteDeletions.
+func (w *World) recordMayDiverge(class, key string) bool {
+	for ref := range w.recordsAllowedToDiverge {
 		if ref.Key == key && ref.Class.String() == class {
 			return true
 		}
@@ -70,19 +70,19 @@ func (w *World) mayDiverge(class, key string) bool {
 
 // checkUnsyncedEpochJustified checks that a region that has once synced with a peer marks its writes as unsynced (made
 // without contact to any peer) only if a fault gave it reason to suspect a database rollback.
-func (w *World) checkSynced(e *region.Entry) {
+func (w *World) checkUnsyncedEpochJustified(e *region.Entry) {
 	name := e.Origin.Region
-	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.forceRemoved) > 0
-	if e.Origin.Unsynced() && w.machines[name].synced && !suspects {
-		w.fail("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
+	suspects := w.disksReplaced(name) || w.machines[name].startedDuringStreamRefill || w.stockMayBeFrozen || len(w.forceRemovedRegions) > 0
+	if e.Origin.Unsynced() && w.machines[name].everSyncedWithPeer && !suspects {
+		w.recordViolation("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}
 }
 
 // noteStreamAtStart records whether the machine starts with a NATS stream that is being rebuilt or holds another log.
 // The region then cannot use the stream to rule out a database rollback, so the checks must tolerate its precautions.
-func (w *World) noteStart(m *machine) {
+func (w *World) noteStreamAtStart(m *machine) {
 	if h, _ := m.stream.snapshot(); h.exists {
-		w.unconfirmed = w.unconfirmed || h.refilling || h.origin != m.database.head().Origin
-		m.refilling = m.refilling || h.refilling
+		w.startedWithStaleStream = w.startedWithStaleStream || h.isBeingRefilled || h.origin != m.database.logHead().Origin
+		m.startedDuringStreamRefill = m.startedDuringStreamRefill || h.isBeingRefilled
 	}
 }

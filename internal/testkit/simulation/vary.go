@@ -10,12 +10,12 @@ import (
 
 // MutateSchedule returns a random variation of a schedule, because schedules similar to a past failure tend to find new
 // failures. It permutes the regions, omits or shifts steps, and inserts random steps.
-func Vary(seed uint64, from []Step) []Step {
+func MutateSchedule(seed uint64, from []Step) []Step {
 	chance := rand.New(rand.NewPCG(seed, 2))
 	near := 1 + chance.IntN(5) // a higher value means fewer mutations
 	names := strings.Split(from[0].Words[2], ",")
 	swap := regionPermutation(chance, names)
-	extra := Generate(seed)
+	extra := GeneralSchedule(seed)
 	extra = extra[len(names)+1:]
 	var steps []Step
 	var now, last time.Duration
