@@ -52,7 +52,7 @@ type Applier struct {
 func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier, error) {
 	cfg = cfg.withDefaults()
 	if cfg.Peer == "" || cfg.Address == nil || cfg.ReportedLogHead == nil {
-		return nil, errors.New("applier: Peer, Address and Head must be set")
+		return nil, errors.New("applier: Peer, Address and ReportedLogHead must be set")
 	}
 	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), backoff: cfg.RetryMin, highestLoggedLevel: slog.LevelDebug}
 	a.pageReader = logPageReader{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxBatchEvents: cfg.MaxBatchEvents, deliverBatch: a.deliverBatch}

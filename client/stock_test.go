@@ -68,11 +68,11 @@ func TestTakeStock_Repeats(t *testing.T) {
 		asked         int // of the second
 	}{
 		"another region has the units": {[]string{noRights}, []string{ok}, nil, 1},
-		"none has":                      {[]string{noRights, ok}, []string{noRights}, []error{client.ErrEscrowUnavailable}, 1},
-		"the one that has is away":      {[]string{noRights, ok}, []string{away}, []error{client.ErrEscrowUnavailable}, 1},
-		"sold out":                      {[]string{soldOut}, []string{ok}, []error{client.ErrSoldOut}, 0},
-		"lost, then no rights":          {[]string{lost, noRights}, []string{ok}, []error{client.ErrUnknown}, 0},
-		"lost, then sold out":           {[]string{lost, soldOut}, []string{ok}, []error{client.ErrUnknown, client.ErrSoldOut}, 0},
+		"none has":                     {[]string{noRights, ok}, []string{noRights}, []error{client.ErrEscrowUnavailable}, 1},
+		"the one that has is away":     {[]string{noRights, ok}, []string{away}, []error{client.ErrEscrowUnavailable}, 1},
+		"sold out":                     {[]string{soldOut}, []string{ok}, []error{client.ErrSoldOut}, 0},
+		"lost, then no rights":         {[]string{lost, noRights}, []string{ok}, []error{client.ErrUnknown}, 0},
+		"lost, then sold out":          {[]string{lost, soldOut}, []string{ok}, []error{client.ErrUnknown, client.ErrSoldOut}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -23,11 +23,13 @@ func (p trackerAdapter) RoutesTo(name string) []string { return p.View().RoutesT
 func (p trackerAdapter) PeersWithout(f region.FeatureCheck) []string {
 	return p.View().PeersWithoutFeature(f)
 }
-func (p trackerAdapter) NumRegistered() int                    { return p.View().NumRegisteredPeers() }
-func (p trackerAdapter) WorldClock() time.Time                 { return p.View().MedianClockTime() }
-func (p trackerAdapter) Isolated() bool                        { return p.View().Isolated() }
-func (p trackerAdapter) TopologyMismatch() string              { return p.View().TopologyMismatch() }
-func (p trackerAdapter) PeerHead(name string) region.Position  { return p.View().PeerHead(name) }
-func (p trackerAdapter) FullyRemoved(name string) bool         { return p.View().FullyRemoved(name) }
+
+func (p trackerAdapter) NumRegistered() int                   { return p.View().NumRegisteredPeers() }
+func (p trackerAdapter) WorldClock() time.Time                { return p.View().MedianClockTime() }
+func (p trackerAdapter) Isolated() bool                       { return p.View().Isolated() }
+func (p trackerAdapter) TopologyMismatch() string             { return p.View().TopologyMismatch() }
+func (p trackerAdapter) PeerHead(name string) region.Position { return p.View().PeerHead(name) }
+func (p trackerAdapter) FullyRemoved(name string) bool { return p.View().FullyRemoved(name) }
+
 func (p trackerAdapter) CanSettle() bool                       { return p.View().CanResolveReservations() }
 func (p trackerAdapter) EscrowAccounts() region.EscrowAccounts { return p.View().EscrowAccounts() }

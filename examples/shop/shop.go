@@ -65,9 +65,7 @@ type (
 
 func (r refusal) Error() string { return string(r) }
 
-func message(format string, args ...any) object {
-	return object{"message": fmt.Sprintf(format, args...)}
-}
+func message(format string, a ...any) object { return object{"message": fmt.Sprintf(format, a...)} }
 
 // visit is one HTTP request, with the visitor's Pangea session.
 type visit struct {

@@ -48,6 +48,7 @@ type containerProcesses struct {
 func (c containerProcesses) SkewClock(region string, by time.Duration) error {
 	return c.localStack.SkewClock(region, by)
 }
+
 func (c containerProcesses) ResetClockSkew(region string) error {
 	return c.localStack.ResetClockSkew(region)
 }
