@@ -2,7 +2,7 @@ package chaos
 
 import "context"
 
-// SwapRegionExecutable returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
+// SwapBuild returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
 // words names no executable, the region returns to the stack's own build.
 func (w *World) SwapBuild(words []string) (Fault, error) {
 	program, says := "", " starts again with its own build"

@@ -25,7 +25,7 @@
 //
 // Session.Watch reports which records change, and automatically resumes at any address.
 //
-// A call ends with its context, or after Config.RequestTimeout if the context has no deadline.
+// A call ends with its context, or after Config.Timeout if the context has no deadline.
 //
 // This package and crdt are Pangea's Go API. They need nothing but the standard library.
 package client

@@ -112,7 +112,7 @@ func (c *Client) Erasure(ctx context.Context, id string) (Erasure, error) {
 }
 
 // AwaitErasure polls each second until the erasure is done, a region refuses the request, or ctx ends. An erasure can
-// take a day, so Config.RequestTimeout does not limit the wait, and polling continues while no region responds. If changed is
+// take a day, so Config.Timeout does not limit the wait, and polling continues while no region responds. If changed is
 // not nil, it is called with the first status and after each change of status.
 func (c *Client) AwaitErasure(ctx context.Context, id string, changed func(Erasure)) error {
 	for last := (Erasure{}); ; {

@@ -100,7 +100,7 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 	return nil, older == len(endpoints), err
 }
 
-// openFeed opens a change feed at the endpoint e. It waits for readTimeout, or for Config.RequestTimeout if no other endpoint
+// openFeed opens a change feed at the endpoint e. It waits for readTimeout, or for Config.Timeout if no other endpoint
 // is left to try.
 func (w *watchState) openFeed(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout

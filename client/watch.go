@@ -33,7 +33,7 @@ type Change struct {
 // and sets Start on each new connection to it. If watched keys are pinned to several regions, Watch follows only one.
 //
 // The iteration ends without an error when ctx ends. It ends with an error after a refusal such as ErrUnauthorized, or
-// if no address responds to the first request within Config.RequestTimeout. Later connection failures are reported only to
+// if no address responds to the first request within Config.Timeout. Later connection failures are reported only to
 // Config.Observe.
 func (s *Session) Watch(ctx context.Context, prefixes ...string) iter.Seq2[Change, error] {
 	return s.WatchAfter(ctx, "", prefixes...)

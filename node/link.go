@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// A link is the connection to a peer, with the applier that reads the peer's log. The link to the witness has no
+// A peerLink is the connection to a peer, with the applier that reads the peer's log. The link to the witness has no
 // applier.
 type peerLink struct {
 	Peer

@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// A measurement holds the region's storage sizes and the peers' progress at one point in time.
+// A storageMeasurement holds the region's storage sizes and the peers' progress at one point in time.
 type storageMeasurement struct {
 	ownLog                  crdt.Origin
 	stored                  crdt.Vector

@@ -151,7 +151,7 @@ func (p *feedBody) recheckAuthAndRegion() error {
 	return nil
 }
 
-// resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.RequestTimeout.
+// resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.Timeout.
 //
 // It never resumes a feed with keys that are pinned to the old or the new region. Only one region reports changes of
 // such keys, so the client must notice the switch.

@@ -180,7 +180,7 @@ func (s *stage) exchange(method, path, body string, header ...string) reply {
 	return reply{resp: resp, status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: string(text), err: err}
 }
 
-// servingRegionIndex fails the test unless the response is a 200 of that region.
+// servedBy fails the test unless the response is a 200 of that region.
 func (s *stage) servedBy(r reply, region string) {
 	s.t.Helper()
 	if got := r.header.Get("X-Served-By"); r.err != nil || r.status != 200 || got != region {

@@ -231,7 +231,7 @@ func number(t *testing.T, line string) int {
 	return n
 }
 
-// schedulerState is empty for a pid that does not exist.
+// stateOf is empty for a pid that does not exist.
 func stateOf(pid int) string {
 	p, err := psutil.NewProcess(int32(pid))
 	if err != nil {

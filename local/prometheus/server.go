@@ -28,7 +28,7 @@ type Server struct {
 // New validates the configuration; it starts nothing.
 func New(cfg Config, p ExecutablePaths) (*Server, error) {
 	if cfg.ConfigFile == "" || cfg.DataDir == "" || cfg.Address == "" || p.Prometheus == "" {
-		return nil, errors.New("prometheus: File, Dir, Address and a program must be set")
+		return nil, errors.New("prometheus: ConfigFile, DataDir, Address and a program must be set")
 	}
 	return &Server{cfg: cfg, executablePath: p.Prometheus}, nil
 }

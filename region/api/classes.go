@@ -141,7 +141,7 @@ func (c *httpCall) appendRecordJSON(b []byte, item *region.Item) []byte {
 		b = appendJSONString(append(b, `,"claimant":`...), item.Value())
 		return appendJSONString(append(b, `,"owner":`...), c.api.Handles.Owner(item.Key))
 	}
-	panic("appendItem lacks the class " + item.Class.String())
+	panic("appendRecordJSON lacks the class " + item.Class.String())
 }
 
 // notFoundProblem returns the 404 error for a record that does not exist. It returns nil for data classes, such as

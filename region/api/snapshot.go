@@ -70,7 +70,7 @@ func (c *httpCall) sendSnapshot(peer string) error {
 	return nil
 }
 
-// parseNextChunk returns the next chunk of the snapshot, waiting at most SnapshotChunkTimeout.
+// nextChunk returns the next chunk of the snapshot, waiting at most SnapshotChunkTimeout.
 func (d *snapshotTransfer) nextChunk() ([]byte, error, bool) {
 	d.chunkTimer.Reset(d.api.cfg.SnapshotChunkTimeout)
 	defer d.chunkTimer.Stop()

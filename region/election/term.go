@@ -27,7 +27,7 @@ type term struct {
 	leaseStartSinceBoot  time.Duration // the start of the lease on the boot clock, which keeps running during a suspend
 }
 
-// A probe is a heartbeat that asks the members to confirm the leader, in order to renew its lease. Its send time is
+// A leaseProbe is a heartbeat that asks the members to confirm the leader, in order to renew its lease. Its send time is
 // also recorded on the boot clock, which keeps running during a suspend.
 type leaseProbe struct {
 	position.Probe

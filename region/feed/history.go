@@ -32,7 +32,7 @@ type logPageCache struct {
 	pages []*logPage // cached pages, oldest first
 }
 
-// A page holds the changes made by consecutive entries of one log. It is immutable.
+// A logPage holds the changes made by consecutive entries of one log. It is immutable.
 type logPage struct {
 	log               crdt.Origin
 	firstSeq, lastSeq uint64

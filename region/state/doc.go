@@ -22,7 +22,7 @@
 //   - A generation consists of the writes to a record between two deletions.
 //   - An entry is stable once every region has applied it and no concurrent write can still arrive.
 //   - The stamp floor is an upper bound on the stamps of all tombstones that the region has collected.
-//   - A row is soft-deleted, or hidden, if reads ignore it but it is not yet dropped from the database.
+//   - A row is soft-deleted if reads ignore it but it is not yet dropped from the database.
 //   - An unsynced epoch is written by a region that may have been restored from a backup, and may have missed
 //     deletions. Its writes survive a deletion with an earlier stamp. If such a write loses a merge, it is kept in
 //     Lifecycle.RevivableWrites (stored as a "shadow" row).

@@ -73,7 +73,7 @@ func (w *Session) RollbackSuspicion() region.RollbackSuspicion { return w.rollba
 //
 //   - It deletes the region's election vote.
 //   - It resumes retaining logs for all peers, because an absent peer may have returned since the backup.
-//   - It marks the database, so that later sessions report an DatabaseMismatchReason until the region starts a new log.
+//   - It marks the database, so that later sessions report a DatabaseMismatchReason until the region starts a new log.
 func (w *Session) SetRollbackSuspicion(ctx context.Context, d region.RollbackSuspicion) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,

@@ -40,7 +40,7 @@ type recordMemberLister struct {
 }
 
 // FieldsAfter lists the fields of the given prefs (map) records that may survive a deletion. These are the fields
-// written later than the version vector after, and the fields for which a second (shadow) value is stored.
+// written later than the version vector after, and the fields for which a revivable write is stored.
 func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {

@@ -22,7 +22,7 @@ var (
 func classifyConnectError(err error) error {
 	e := asPgError(err)
 	switch {
-	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // Match the text, because StartPgBouncer uses one code for all errors.
+	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // Match the text, because PgBouncer uses one code for all errors.
 		return fmt.Errorf("%w: %s", errPoolerUnsupported, e.Message)
 	case e.File == "guc.c", e.Code == "42704", e.Code == "42601", e.Code == "22023":
 		return fmt.Errorf("%w: %s", ErrUnusableDSN, e.Message)

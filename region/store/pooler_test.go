@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// StartPgBouncer refuses the settings of a connection, or drops them, and may give each transaction to another process of the
+// PgBouncer refuses the settings of a connection, or drops them, and may give each transaction to another process of the
 // database. A region works with it if it keeps the process, and otherwise says what is in its way.
 func TestStore_BehindAPooler(t *testing.T) {
 	const drops = "plan_cache_mode, enable_seqscan, enable_bitmapscan, jit, statement_timeout, idle_session_timeout, " +

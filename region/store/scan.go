@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
-// A scanner decodes the result of a query, and passes every decoded value to the callback each. The result must be
+// A rowScanner decodes the result of a query, and passes every decoded value to the callback each. The result must be
 // ordered by key, and then by tag or field name.
 type rowScanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 

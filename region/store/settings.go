@@ -33,7 +33,7 @@ const enableSeqScan = "set local enable_seqscan = on"
 //
 //   - transaction_timeout, which older servers do not know;
 //   - synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1);
-//   - the isolation level, because stricter levels cause serialization failures, and StartPgBouncer rejects it at startup;
+//   - the isolation level, because stricter levels cause serialization failures, and PgBouncer rejects it at startup;
 //   - any of connSettings that a pooler has dropped.
 func enforceSettings(ctx context.Context, conn *pgx.Conn) error {
 	parameters := []string{"('default_transaction_isolation', 'read committed')"}

@@ -14,7 +14,7 @@ const createPeerSyncTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
 	synced   boolean not null,
-	stable   text not null default '' -- as in Session.StableUnsynced. It remains valid in later epochs
+	stable   text not null default '' -- as in Session.UnsyncedLogsStableUpTo. It remains valid in later epochs
 )`
 
 // upsertSyncedWithPeers stores whether the database has caught up with its peers. To fence a stale writer, it changes nothing

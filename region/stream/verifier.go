@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A verifier checks that a peer's stream and status reports in a shared NATS cluster really come from that peer,
+// A publisherVerifier checks that a peer's stream and status reports in a shared NATS cluster really come from that peer,
 // because another deployment may use the same names. It compares the process ID in the reports with the ID that the
 // peer gives over HTTP. Reading another deployment's stream would take entries away from its rightful readers.
 type publisherVerifier struct {

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/local/apt"
 )
 
-// StartPgBouncer runs StartPgBouncer with config until the test ends, and returns its address. It installs the program if
+// StartPgBouncer runs PgBouncer with config until the test ends, and returns its address. It installs the program if
 // necessary.
 func StartPgBouncer(t testing.TB, config string) (address string) {
 	t.Helper()
