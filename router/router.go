@@ -109,7 +109,7 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	}
 }
 
-// isBrowserNavigation reports whether req comes from a browser that is opening a page, checking by an Accept header that
+// isBrowserNavigation reports whether req comes from a browser that is opening a page, based on an Accept header that
 // begins with text/html. Java's HttpURLConnection sends such a header too, and is excluded because it also lists
 // image/gif.
 func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
