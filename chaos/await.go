@@ -11,8 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// awaitPollInterval is how often AwaitState polls a region's status. It is short, so that a scenario's next fault hits
-// while the region is still in the awaited state.
+// awaitPollInterval is short, so that the next fault is injected before the region leaves the awaited state.
 const awaitPollInterval = 15 * time.Millisecond
 
 // awaitableState is a region state that AwaitState can wait for. A region that does not respond counts as unready.
@@ -27,15 +26,14 @@ func awaitableStates() []awaitableState {
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
 		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Bootstrap != nil && s.Bootstrap.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
-			return s.Recovery.DataState == string(recovery.ReplayingStream) || strings.HasPrefix(s.NotReadyReason, "it reads back") || // Older builds report a replay only in the text of Reason.
+			return s.Recovery.DataState == string(recovery.ReplayingStream) || strings.HasPrefix(s.NotReadyReason, "it reads back") || // Older builds do not report DataState, so also search the human-readable reason.
 				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
 		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLag(s, func(string) bool { return true }) }},
 	}
 }
 
-// hasLag reports whether the region status s shows unapplied entries in any replication log whose name satisfies
-// matches.
+// hasLagInMatchingLog reports whether the region is behind on any replication log whose name matches.
 func hasLag(s region.Status, matches func(log string) bool) bool {
 	for log, lag := range s.Lag {
 		if lag.Entries > 0 && matches(log) {
@@ -45,8 +43,7 @@ func hasLag(s region.Status, matches func(log string) bool) bool {
 	return false
 }
 
-// AwaitState returns an action that waits until a region reaches a state. The arguments in words name the region and the
-// state, as in "eu ready". Reaching the timeout first is not an error.
+// AwaitState returns an action that waits until a region reaches a state, as in "eu ready". A timeout is not an error.
 func (w *World) AwaitState(words []string, timeout time.Duration) (Action, error) {
 	var names []string
 	for _, s := range awaitableStates() {

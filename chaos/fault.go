@@ -12,7 +12,7 @@ type Fault struct {
 	Heal              func(context.Context) error
 	EffectDescription string // description of the fault's effect, for the user
 	HealCommand       string // a command that heals this fault and possibly others, such as "heal us eu"
-	HealWaitsForReady bool   // whether Heal waits for a process to become ready, which needs working links
+	HealWaitsForReady bool   // whether Heal blocks until a process is ready; network faults must be healed first
 }
 
 // Action is a parsed chaos command, ready to run.

@@ -11,8 +11,8 @@ import (
 // Heal returns an action that resets network links and clocks to their configured values, and ends database stalls. It
 // neither starts processes nor restores data.
 //
-// The arguments in words select what to heal. Two regions ("us eu") select the links between them. One region ("eu")
-// selects its links, clock and database. No arguments select everything.
+// Two regions as arguments ("us eu") select the links between them. One region ("eu") selects its links, clock and
+// database. No arguments select everything.
 func (w *World) Heal(words []string) (Action, error) {
 	if len(words) == 0 {
 		return Action{

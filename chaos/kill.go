@@ -6,8 +6,7 @@ import (
 	"strings"
 )
 
-// Kill returns a fault that kills a process with SIGKILL. The argument in words names the process; "eu" is short for
-// "region-eu".
+// Kill returns a fault that kills the named process with SIGKILL. "eu" is short for "region-eu".
 func (w *World) Kill(words []string) (Fault, error) {
 	part, err := w.parseProcessName(words)
 	return w.withRestartAsHeal(part, Fault{

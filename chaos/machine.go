@@ -13,16 +13,15 @@ type LocalProcesses interface {
 	CommitsStalled(region string) bool
 	// SaveDisks makes a point-in-time copy of a region's database and stream.
 	SaveDisks(ctx context.Context, region string) error
-	// RestoreDisks replaces a region's database with the copy made by SaveDisks, while the region keeps running. If machine
-	// is true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region.
-	// It does not wait for readiness.
+	// RestoreDisks replaces a running region's database with the copy made by SaveDisks. With wholeMachine, it also
+	// restores the NATS stream and restarts the region. It does not wait for readiness.
 	RestoreDisks(ctx context.Context, region string, machine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
 	DamageStream(ctx context.Context, region string, how StreamDamage) error
 	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
 	FillDisk(region string) error
 	FreeDisk(region string) error
-	// SwapRegionExecutable restarts a region with the executable program, or with the stack's own build if program is empty.
+	// SwapRegionExecutable restarts a region with the given executable. An empty path selects the default.
 	SwapRegionExecutable(ctx context.Context, region, program string) error
 }
 

@@ -59,15 +59,14 @@ func (w *World) LatencyFault(words []string, jitter string) (Fault, error) {
 	set := func(rtt, jitter time.Duration) func(context.Context) error {
 		return func(ctx context.Context) error { return w.Network.SetLatency(ctx, a, b, rtt, jitter) }
 	}
-	usual := w.Topology.RoundTripTime(a, b) // the configured round-trip time; it may be 0, so healing caps the jitter at this value
+	usual := w.Topology.RoundTripTime(a, b)
 	return Fault{
 		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
 		EffectDescription: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
 	}, nil
 }
 
-// parseLatency parses a round-trip time and a jitter. If jitter is empty, the parameter usual supplies the default,
-// capped at the round-trip time.
+// parseLatency parses a round-trip time and a jitter. An empty jitter means the lesser of defaultJitter and rtt.
 func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, err error) {
 	if d, err = time.ParseDuration(rtt); err != nil || d < 0 {
 		return 0, 0, usageErrorf("%q is not a round trip: write it as 300ms or 1.5s", rtt)

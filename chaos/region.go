@@ -29,7 +29,7 @@ type RegionStatus struct {
 
 	HasNoDatabase     bool          `json:"-"` // the region has no database: it was destroyed or never started
 	ReadyWithoutPeers bool          `json:"-"` // the region is ready although it has reached no peer
-	InjectedClockSkew time.Duration `json:"-"` // the injected clock skew
+	InjectedClockSkew time.Duration `json:"-"`
 	appliedVector     crdt.Vector
 }
 

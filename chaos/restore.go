@@ -11,8 +11,8 @@ func (w *World) SaveDisks(words []string) (Action, error) {
 	}, err
 }
 
-// RestoreDisks returns a fault that replaces a running region's database with the copy made by SaveDisks. If machine is
-// true, the fault simulates a restore of the whole machine: it also restores the NATS stream and restarts the region.
+// RestoreDisks returns a fault that replaces a running region's database with the copy made by SaveDisks. With
+// wholeMachine, the fault also restores the NATS stream and restarts the region.
 func (w *World) RestoreDisks(words []string, machine bool) (Fault, error) {
 	region, m, err := w.parseLocalRegion(words)
 	broken := "the database of " + region + " is the one that was saved"

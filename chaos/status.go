@@ -17,7 +17,7 @@ import (
 // Status is a snapshot of the state of all regions and links.
 type Status struct {
 	Regions    []RegionStatus `json:"regions"`
-	Witness    ProcessState   `json:"witness,omitempty"` // state of the tie-breaking voter's process; empty if the topology has none
+	Witness    ProcessState   `json:"witness,omitempty"` // the process that breaks ties in leader elections; empty if there is none
 	Links      []LinkStatus   `json:"links"`
 	LinksError string         `json:"links_error,omitempty"` // the error from querying toxiproxy; Links is then empty
 }
@@ -37,7 +37,7 @@ const (
 type LinkStatus struct {
 	From               string        `json:"from"`
 	To                 string        `json:"to"`
-	State              string        `json:"state"` // one health value if the NATS and HTTP links agree, or else both, as in "nats healthy, http refused"
+	State              string        `json:"state"` // such as "healthy", or "nats healthy, http refused" if the two links differ
 	RTT                time.Duration `json:"rtt_ns"`
 	Jitter             time.Duration `json:"jitter_ns"`
 	BandwidthLimitKBps int64         `json:"limit_kb_per_s,omitempty"` // bandwidth limit per connection in KB/s; 0 means unlimited

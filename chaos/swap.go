@@ -2,8 +2,8 @@ package chaos
 
 import "context"
 
-// SwapBuild returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
-// words names no executable, the region returns to the stack's own build.
+// SwapBuild returns a fault that restarts a region with another executable, as in "eu ../old/region". If the
+// path is omitted, the region uses the default executable.
 func (w *World) SwapBuild(words []string) (Fault, error) {
 	program, says := "", " starts again with its own build"
 	if len(words) == 2 {

@@ -18,8 +18,7 @@ type World struct {
 	Progress  io.Writer // receives a progress message every second while a process starts
 }
 
-// Processes controls the processes of a stack. Each process is a "part" with a name such as region-us, postgres-us,
-// router-us or toxiproxy.
+// Processes controls the processes of a stack. They have names such as region-us, postgres-us and toxiproxy.
 type Processes interface {
 	ProcessNames() []string
 	// Kill sends SIGKILL to the named process. Killing a dead process is not an error.

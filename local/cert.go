@@ -114,8 +114,7 @@ func formatDate(t time.Time) string {
 	return t.Format(time.DateOnly)
 }
 
-// formatExpiry returns the certificate's expiry date. Any explanation of its state, such as a CA that expires earlier,
-// follows in parentheses.
+// formatExpiry returns the certificate's expiry date, followed by its StateReason if it has one.
 func formatExpiry(c cert.Certificate) string {
 	return strings.TrimSuffix(formatDate(c.Expires)+" ("+c.StateReason+")", " ()")
 }

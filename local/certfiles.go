@@ -24,7 +24,7 @@ func createMissingCerts(c *cli.Command, world *topology.Topology, d cert.Directo
 	if err == nil {
 		err = checkServerCerts(world, d)
 	}
-	if err == nil && !d.CanSign() { // the certificates exist, and tokens can be created without the CA key
+	if err == nil && !d.CanSign() { // without the CA key nothing was created above, but tokens can still be made
 		made, err = trust.CreateMissingCredentials(world)
 	}
 	out := c.Root().Writer

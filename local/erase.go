@@ -61,7 +61,7 @@ func runErase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	ordered, err := submitErasures(ctx, program.ProgressWriter(c), s.Topology(), splitIntoRequests(all, s.Topology().Pins))
 	switch {
-	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // only warn that no peer has acknowledged the erasure: --wait waits for all regions anyway
+	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // only a warning, because --wait goes on to wait for all regions
 		fmt.Fprintln(program.ProgressWriter(c), err)
 	case err != nil:
 		return err
@@ -177,8 +177,7 @@ func describeErasure(e client.Erasure) string {
 	return fmt.Sprintf("erasure %s waits for %s: %s", e.ID, strings.Join(e.WaitsFor, ", "), e.Detail)
 }
 
-// erasureStatusError explains why the status of erasure remaining[0] could not be read. After an interrupt, it gives
-// the command that resumes waiting for all remaining IDs.
+// erasureStatusError explains why an erasure's status could not be read. After Ctrl-C, it says how to resume waiting.
 func erasureStatusError(ctx context.Context, c *cli.Command, remaining []string, err error) error {
 	again := "pangea erase --wait --id " + strings.Join(remaining, ",")
 	if root := c.String("root"); root != "." {

@@ -94,9 +94,8 @@ func findPsql(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("there is no psql in %s: install a PostgreSQL client", bin.Dir)
 }
 
-// isInteractive reports whether a person, rather than a script, supplies the SQL statements. A terminal alone does not
-// show that, because scripts inherit it. But an interactive shell makes each command the leader of the foreground
-// process group, and a script does not.
+// isInteractive reports whether a person, rather than a script, supplies the SQL. Scripts can have a terminal too, so
+// it checks that this process leads the foreground process group, as a command typed at a shell prompt does.
 func isInteractive(args []string) bool {
 	hasStatements := slices.ContainsFunc(args, regexp.MustCompile(`^(--command|--file|-[aAbeEHnqsStwWxXz01]*[cf])`).MatchString)
 	leader, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)

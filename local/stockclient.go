@@ -49,9 +49,8 @@ func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
 	return &stockClient{topo: topo, client: trust.NewUnproxiedClient(topo), warnings: notes, failedRegions: map[string]bool{}}
 }
 
-// regionsForKey returns the regions that may receive requests for key. A key pinned to one region for data residency
-// may go only there (I11); other keys may go to any region. `pangea stock release` must use the first region in the
-// result.
+// regionsForKey returns the regions that may receive requests for key, sorted by name. A key pinned to one region may
+// go only there (I11). Only the first region may release frozen stock.
 func (s *stockClient) regionsForKey(key string) []string {
 	if _, home := s.topo.Pins.Find(key); home != "" {
 		return []string{home}
@@ -101,8 +100,7 @@ func (s *stockClient) listFrozenStocks(ctx context.Context) ([]stockRow, error) 
 	return rows, err
 }
 
-// collectFrozenStocks lists the stock records under the key prefix, and adds those with frozen units (inventory withheld from
-// sale) to the map found.
+// collectFrozenStocks adds to found each stock record under prefix that has units withheld from sale.
 func (s *stockClient) collectFrozenStocks(ctx context.Context, prefix string, found map[string]stockRow) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
 		regions := s.regionsForKey(prefix)

@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	maxErasurePatterns     = state.MaxActiveErasurePatterns // limit on the prefixes and keys in a --from file; regions refuse to erase more at a time
+	maxErasurePatterns     = state.MaxActiveErasurePatterns // the most prefixes and keys that regions erase at a time
 	maxErasurePatternBytes = 256                            // length limit of one prefix or key
 	maxErasureRequestBytes = 63 << 10                       // limit on the JSON size of one request's prefixes and keys; below the API's 64 KiB
 )
@@ -33,7 +33,7 @@ const (
 func parseErasurePatterns(c *cli.Command) ([]string, error) {
 	args := c.Args().Slice()
 	for _, arg := range args {
-		if strings.IndexAny(arg, "-–—") == 0 { // probably a flag that follows --, or whose dashes a word processor changed
+		if strings.IndexAny(arg, "-–—") == 0 { // probably a misplaced flag; pasted text may have typographic dashes
 			return nil, fmt.Errorf("%q looks like a flag: give a key that begins with - in a list, and standard input as --from -", arg)
 		}
 		if err := checkErasurePattern(arg); err != nil {
@@ -59,17 +59,16 @@ func parseErasurePatterns(c *cli.Command) ([]string, error) {
 	return append(args, listed...), nil
 }
 
-// likelyInputMistakeRegexp matches input lines that probably contain more than a bare prefix or key. The name of the
-// matching group is used in the error message.
+// suspiciousErasureLineRegexp matches likely mistakes in a list of keys to erase, such as comments. The name of the
+// matching group appears in the error message.
 const likelyInputMistakeRegexp = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
 	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
 	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
 	`(?P<an_invisible_or_damaged_character>[\x{a0}\x{ad}\x{200b}\x{200e}\x{200f}\x{2028}-\x{202f}\x{2060}\x{feff}\x{fffd}])`
 
-// readErasurePatterns reads the prefixes and keys to erase, one per non-blank line, in UTF-8 or UTF-16. It rejects lines with
-// surrounding white space. Unless literal is true, it also rejects other likely mistakes, such as quotes. A mistyped
-// line would match nothing, so the erasure would succeed while the person's data remained.
+// readErasurePatterns reads the prefixes and keys to erase, one per line. A mistyped line would silently erase nothing,
+// so surrounding white space is an error. Unless literal is true, so are quotes and other likely mistakes.
 func readErasurePatterns(list io.Reader, literal bool) (terms []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
 	mistake := regexp.MustCompile(likelyInputMistakeRegexp)

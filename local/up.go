@@ -73,7 +73,7 @@ func startStack(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	p := progress.StartServiceBar(program.ProgressWriter(c), len(s.ProcessNames()), stack.ProgressStarting, stack.ProgressReady)
 	started, err := s.Up(ctx, p.Report)
-	electionErr := error(nil) // a failed leader election is only a warning, so that `pangea up` also works during a partition
+	electionErr := error(nil) // reported only as a warning, so that `pangea up` also works during a partition
 	if err == nil {
 		electionErr = s.WaitForLeaders(ctx, p.Report)
 	}

@@ -85,8 +85,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(append(troubles, err)...)
 }
 
-// printWorld prints which region leads which shards of handles (unique names). It uses the response with the highest
-// version, because a partitioned region may report stale leaders.
+// printWorld prints the leader of each shard. It uses the newest response, because a partitioned region may be stale.
 func printWorld(out io.Writer, responses []region.WorldStatus) {
 	if len(responses) == 0 {
 		return

@@ -37,8 +37,8 @@ func (n *Network) EnsureLinks(ctx context.Context) error {
 			return err
 		}
 		p := proxies[l.Name()]
-		// Keep a proxy whose setup was completed. A disabled proxy that has both latency toxics is complete too: an
-		// injected partition disabled it.
+		// Skip proxies that are fully set up. Setup adds two latency toxics and then enables the proxy. A partition may
+		// have disabled it again.
 		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 // Scenario is a parsed and validated scenario file.
 type Scenario struct {
 	Title             string    // the first comment in the file
-	LoadGeneratorArgs string    // arguments of the file's "load" line, which configure the client load during "pangea nemesis"
+	LoadGeneratorArgs string    // flags for the load generator, from the scenario's "load" line
 	Steps             []Step    // the steps in chronological order
 	ContinueOnError   bool      // whether Play continues after a step fails
 	EndedAt           time.Time // when Play finished the last step, before healing began
@@ -27,7 +27,7 @@ type Step struct {
 	Command     string        // the command text, with white space normalized
 	Succeeded   bool          // whether Play has run the step successfully
 	action      chaos.Action
-	fileAndLine string // file:line
+	fileAndLine string
 }
 
 // Load parses the scenario file at path and checks its region and process names against the stack w. It runs nothing.

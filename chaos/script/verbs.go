@@ -94,8 +94,8 @@ func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, e
 	return w.Start(words)
 }
 
-// Commands returns the chaos subcommands, such as "partition" and "kill". When one runs, it opens the stack with the
-// world callback, parses its arguments into an action, and passes the action to the handle callback.
+// Commands returns the chaos subcommands, such as "partition" and "kill". Each one parses its arguments into an action
+// and passes it to runAction.
 func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), handle func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range subcommands() {

@@ -1,5 +1,4 @@
-// Command region runs one region: its API, its writer, its log and its appliers.
-// It is `pangea region` as a program of its own.
+// Command region runs the server process of one region. It is a standalone build of `pangea region`.
 package main
 
 import (

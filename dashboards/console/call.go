@@ -70,8 +70,7 @@ func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 	return results
 }
 
-// withAccessCheckAndLimit adds the checks of withAccessCheck to a handler, and responds with 503 while too many
-// requests are in progress.
+// withAccessCheckAndConcurrencyLimit rejects unauthorized requests, and responds with 503 if too many are in progress.
 func (c *Console) withAccessCheckAndLimit(next http.HandlerFunc) http.Handler {
 	return c.withAccessCheck(func(w http.ResponseWriter, r *http.Request) {
 		select {

@@ -17,8 +17,8 @@ const (
 	EventDiverged       = "wrong"  // regions hold different data although they have applied the same writes
 )
 
-// changeDetector produces events, such as "link cut", by comparing each snapshot of the cluster with the last known
-// state. A value that a snapshot lacks produces no event, and is compared when it is available again.
+// changeDetector compares successive snapshots of the cluster and produces events, such as "link cut". If a snapshot
+// lacks a value, the detector keeps the last known one.
 type changeDetector struct {
 	regions                []Region
 	routers                []Router

@@ -17,12 +17,12 @@ import (
 // skipping the recently written keys.
 type digestComparison struct {
 	pollers             []*regionPoller  // the regions that responded
-	round               int              // counts comparisons, so that each one examines a different recently written hash bucket
+	round               int              // used to sample a different hash bucket in each comparison
 	previousDifferences []DivergedRecord // the differences that the previous comparison found
 }
 
 const (
-	maxBucketsComparedByKey = 4  // the limit of hash buckets compared key by key, per record class; each costs a full scan
+	maxBucketsComparedByKey = 4  // per data type; comparing the keys of one hash bucket costs a full scan
 	maxDifferences          = 20 // the maximum number of differing records that are reported
 )
 
@@ -37,7 +37,7 @@ func (c digestComparison) compareAllClasses(ctx context.Context, a *Convergence)
 			share, found = c.compareClass(ctx, class)
 			switch {
 			case share > 0:
-			case allEqual(a.Digests, func(d region.Digest) string { return d.Vector }): // the vectors are equal, so no recent write explains the difference
+			case allEqual(a.Digests, func(d region.Digest) string { return d.Vector }): // all regions applied the same writes, so different digests mean divergence
 				found = []DivergedRecord{{Class: name}}
 			default:
 				a.SkippedClasses = append(a.SkippedClasses, name)
@@ -78,8 +78,8 @@ func (c digestComparison) compareClass(ctx context.Context, class region.Class) 
 	return 1 - float64(skipped)/region.DigestBuckets, found
 }
 
-// compareBuckets returns the hash buckets whose digests differ between regions, in two lists. The list busy has the
-// buckets with recent writes, which may explain the difference. The list differing has the others.
+// compareBuckets returns the hash buckets whose digests differ between regions. Recently written buckets are returned
+// separately, because replication lag may explain their difference.
 func (c digestComparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
 	digests, written, ok := c.fetchDigestsAndRecentWrites(ctx, class, "?class="+name)
@@ -102,9 +102,8 @@ func (c digestComparison) compareBuckets(ctx context.Context, class region.Class
 	return differing, busy, true
 }
 
-// sampleRecentlyWrittenBuckets selects which recently written hash buckets to compare key by key: those that differed
-// in the previous comparison, and one more in rotation. Otherwise the keys that share a bucket with a constantly
-// written key would never be compared.
+// sampleRecentlyWrittenBuckets chooses the buckets to compare key by key. It picks those that differed last time. It
+// adds one more in rotation, so that even a constantly written bucket is eventually checked.
 func (c digestComparison) sampleRecentlyWrittenBuckets(class region.Class, busy []int) (chosen []int) {
 	for i, b := range busy {
 		suspect := slices.ContainsFunc(c.previousDifferences, func(d DivergedRecord) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
@@ -134,8 +133,8 @@ func (c digestComparison) compareKeys(ctx context.Context, class region.Class, b
 	return found, true
 }
 
-// fetchDigestsAndRecentWrites fetches a data digest from all regions concurrently. It also returns the keys of the
-// class with writes that only some of the digests include.
+// fetchDigestsAndRecentWrites fetches a data digest from every region. It also returns the keys whose writes had not
+// yet reached all regions.
 func (c digestComparison) fetchDigestsAndRecentWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
 	results := forEachRegion(c.pollers, func(s *regionPoller) *region.Digest { return s.fetchDigest(ctx, query) })
 	if slices.Contains(results, nil) {

@@ -44,8 +44,7 @@ const (
 	VerdictDiverged        = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
 )
 
-// verdict summarizes the comparison. regions is the total number of regions, and late reports whether any of them is
-// lagging.
+// verdict summarizes the comparison as one of the Verdict constants.
 func (a Convergence) verdict(regions int, late bool) string {
 	switch {
 	case len(a.Digests) < 2:
@@ -77,8 +76,7 @@ type comparisonResult struct {
 	took        time.Duration // the duration of the comparison, without the wait for regions that did not respond
 }
 
-// digestTimeout limits each of the two phases of a comparison: the scan of all classes, and the search for differing
-// keys.
+// digestTimeout limits the time to fetch the regions' digests. The search for differing keys has the same limit.
 const digestTimeout = time.Minute
 
 // poll returns the result of the latest comparison of the regions' data. If the next comparison is due, poll starts it
@@ -118,8 +116,8 @@ func (c *convergenceChecker) compare(ctx context.Context, run digestComparison, 
 	return comparisonResult{a, took}
 }
 
-// fetchDigests fetches the digest of each responding region, and returns the duration of the slowest successful
-// request. Failed requests are not timed, so that a timeout does not postpone the next comparison.
+// fetchDigests fetches the digest of each responding region. It also returns the duration of the slowest successful
+// request. That duration paces later comparisons, so timeouts must not count.
 func (c *convergenceChecker) fetchDigests(ctx context.Context, responding []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()

@@ -35,9 +35,8 @@ const (
 	usageExitCode        = 2                // the exit code of the chaos command for invalid arguments
 )
 
-// withAccessCheck wraps a handler so that it refuses cross-origin requests and, on a loopback listener, requests for
-// other host names. It also checks the caller's role against the decoded path. Regions cannot make that check, because
-// the console contacts them with operator credentials.
+// withAccessCheck rejects cross-origin requests and DNS rebinding. It also checks the caller's role, because regions
+// see only the console's own operator credentials.
 func (c *Console) withAccessCheck(next http.HandlerFunc) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	origin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -64,7 +64,7 @@ func (g *snapshotGatherer) gather(ctx context.Context) *Snapshot {
 	s.Links = g.buildLinks(s.At, results, wires)
 	s.Convergence = g.convergenceChecker.poll(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
 	s.Events = g.detector.detect(s)
-	s.Links = markLinksOfDownRegions(s.Links, s.Regions) // after detecting events, so that a dead region is not reported as a cut link
+	s.Links = markLinksOfDownRegions(s.Links, s.Regions) // must follow event detection, which would otherwise report these links as cut
 	return s
 }
 

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// encodedSnapshot is an encoded snapshot. Its id is the Unix time in milliseconds, which keeps increasing across restarts, so
-// that a reconnecting browser can ask for the messages that it missed.
+// encodedSnapshot is a Snapshot as JSON. A reconnecting browser uses the id to resume. The id is the Unix time in
+// milliseconds, so it keeps increasing across restarts.
 type encodedSnapshot struct {
 	id   int64
 	data []byte
@@ -21,7 +21,7 @@ type broadcastHub struct {
 	mu              sync.Mutex
 	watchers        map[chan encodedSnapshot]struct{}
 	recentSnapshots []encodedSnapshot
-	recentBytes     int // the total size of the messages in recent
+	recentBytes     int // the total size of recentSnapshots
 	closed          bool
 	lastPoll        time.Time // when a browser last polled for snapshots
 }
@@ -30,16 +30,16 @@ const (
 	maxWatchers        = 64
 	maxRecentSnapshots = 300              // five minutes of snapshots
 	maxRecentBytes     = 8 << 20          // kept small, because the console shares the router's memory
-	maxUnreadSnapshots = 8                // a watcher with more unread messages is dropped
-	pollTimeout        = 70 * time.Second // how long a polling browser counts as watching; a hidden tab may poll only once a minute
+	maxUnreadSnapshots = 8                // a subscriber with more unread snapshots is disconnected
+	pollTimeout        = 70 * time.Second // over a minute, because a hidden browser tab may poll only once a minute
 )
 
 func newBroadcastHub() *broadcastHub {
 	return &broadcastHub{watcherJoined: make(chan struct{}, 1), watchers: map[chan encodedSnapshot]struct{}{}}
 }
 
-// subscribe returns the buffered snapshots whose id is greater than last, and a channel for future snapshots. The
-// channel is closed if the subscriber falls behind. ok is false if there are too many subscribers or the hub is closed.
+// subscribe returns the buffered snapshots after lastSeenID, and a channel for future snapshots. The channel is closed
+// if the subscriber falls behind. ok is false if there are too many subscribers or the hub is closed.
 func (h *broadcastHub) subscribe(last int64) (missed []encodedSnapshot, next chan encodedSnapshot, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -78,8 +78,7 @@ func (h *broadcastHub) hasWatchers() bool {
 	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollTimeout
 }
 
-// recordBrowserPoll records that a browser has polled, so that snapshots are gathered for another pollTimeout even
-// without a subscriber.
+// recordBrowserPoll notes that a browser is polling, so that the console keeps gathering snapshots.
 func (h *broadcastHub) recordBrowserPoll() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -14,8 +14,8 @@ import (
 // logHead is the length of a log at some moment, in entries (seq) and in writes. One entry can hold many writes.
 type logHead struct{ seq, writeCount uint64 }
 
-// logHeadHistory holds the past lengths of one log, in ascending order. It is used to estimate how many writes a range
-// of log entries contains, because regions report their progress only in entries.
+// logHeadHistory holds the past lengths of one replication log, oldest first. It is used to convert a lag in log
+// entries into a lag in client writes.
 type logHeadHistory struct {
 	origin crdt.Origin
 	heads  []logHead
@@ -68,8 +68,8 @@ func (p *logGrowth) observeHead(at time.Time, seq uint64) {
 	*p = logGrowth{at: at, seq: seq, newEntries: seq - min(seq, p.seq), intervalSeconds: at.Sub(p.at).Seconds()}
 }
 
-// estimateBacklogSeconds estimates how long ago the log's nth-last entry was written, assuming a constant write rate.
-// This gives the lag of entries in transit, which the receiving region does not know about yet.
+// estimateBacklogSeconds converts a backlog of n log entries into seconds, using the recent write rate. The receiver
+// cannot report this lag for entries that are still in transit.
 func (p logGrowth) estimateBacklogSeconds(n uint64) float64 {
 	if p.intervalSeconds > lagThresholdSeconds { // The last two polls are too far apart for a useful write rate.
 		return 0
@@ -77,8 +77,7 @@ func (p logGrowth) estimateBacklogSeconds(n uint64) float64 {
 	return p.intervalSeconds * min(1, float64(n)/float64(p.newEntries+1))
 }
 
-// countMissingEntries returns how many log entries of the sending region (from) a receiver has not applied. The vector
-// ends holds the last entry of each log, and the vector applied holds the receiver's progress.
+// countMissingEntries returns how many of sourceRegion's log entries a receiver has not applied.
 func countMissingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
 	for o, seq := range ends {
 		if have := applied[o]; o.Region == from && have < seq {
@@ -88,8 +87,7 @@ func countMissingEntries(ends, applied crdt.Vector, from string) (entries uint64
 	return entries
 }
 
-// setLag copies the replication lag from the receiving region's status: the age of the oldest write that the receiver
-// lacks, as in the metric pangea_lag_seconds. It also records whether a third region relays the writes.
+// setLag sets the link's replication lag and relay state from the receiving region's status.
 func (l *Link) setLag(to region.Status, relay topology.Relay) {
 	l.LagSeconds = new(0.0)
 	for origin, lag := range to.Lag {

@@ -71,8 +71,8 @@ func (s *regionPoller) scrapeMetrics(ctx context.Context) error {
 	return nil
 }
 
-// fetchNewConflicts returns the conflicts that earlier calls have not returned. It queries the region only if its conflict
-// counter has changed. A restart also changes the counter, so conflicts are filtered by id.
+// fetchNewConflicts returns the conflicts that earlier calls have not returned. It skips the request if the region's
+// conflict metric is unchanged.
 func (s *regionPoller) fetchNewConflicts(ctx context.Context) []Conflict {
 	lost := s.samples[len(s.samples)-1].lostWrites
 	if lost == s.lastConflictCount {

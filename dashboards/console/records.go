@@ -49,8 +49,7 @@ func (c *Console) regionsOwnFirst() []topology.Region {
 	return regions
 }
 
-// serveRecord responds with each region's copy of a record. Even for a handle (a unique name), each region reads its
-// own copy instead of asking the name's leader.
+// serveRecord responds with each region's local copy of a record. It never uses a leader read.
 func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 	class, ok := parseClassParam(w, r)
 	if !ok {
@@ -73,8 +72,8 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 	}))
 }
 
-// refuseIfPinnedElsewhere keeps a key that is pinned to a region from leaving that region (I11). For such a key it
-// returns an error reply and true, unless the console runs in that region and the request goes there.
+// refuseIfPinnedElsewhere enforces data residency (I11). A key pinned to a region may be used only if both the console
+// and the request's target are in that region. Otherwise it returns an error reply and true.
 func (c *Console) refuseIfPinnedElsewhere(class region.Class, key string, in topology.Region) (RegionReply, bool) {
 	_, home := c.cfg.PinnedPrefixes().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
@@ -101,8 +100,8 @@ func (l batchLine) stringField(name string) (s string) {
 	return s
 }
 
-// toRequest returns a request that performs this one write, normally as a batch. The claim or release of a unique name
-// uses the /handle route instead, because in a batch it would need an atomic two-phase commit.
+// toRequest wraps this write in a batch request. Writes to handles (unique names) use /handle instead, which avoids a
+// two-phase commit.
 func (l batchLine) toRequest() request.Request {
 	switch l.stringField("op") {
 	case "handle.put":

@@ -114,8 +114,7 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveEvents streams the ClusterInfo and then one Snapshot per second as server-sent events. With ?follow=false it
-// ends after the buffered snapshots. The web page polls in that mode, because open streams in several tabs would
-// exhaust a browser's six connections per host.
+// sends only the buffered snapshots. The page polls that way, because browsers allow only six connections per host.
 func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 	last, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
 	missed, next, ok := c.hub.subscribe(last)

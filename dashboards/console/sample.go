@@ -13,7 +13,7 @@ import (
 // metricsSample is a region's counters at one moment.
 type metricsSample struct {
 	at                        time.Time
-	readLatency, writeLatency scrape.Histogram // request latencies, excluding requests for unique names, which may wait for another region
+	readLatency, writeLatency scrape.Histogram // excludes requests for handles (unique names), whose latency may include a cross-region call
 	committedWrites           float64          // the number of committed client writes
 	failedRequests            float64          // the number of 5xx responses
 	lostWrites                float64          // the number of the region's own writes that lost a conflict

@@ -13,7 +13,7 @@ type ClusterInfo struct {
 	RegionPairs          []RegionPair      `json:"pairs"`
 	CanInjectFaults      bool              `json:"faults"`        // the page can inject faults
 	CanGenerateLoad      bool              `json:"load"`          // the page can start load
-	ViewerRole           string            `json:"role"`          // the role of the viewer
+	ViewerRole           string            `json:"role"`          // the access role of the logged-in user
 	RelayAfterSeconds    float64           `json:"relay_seconds"` // seconds without contact after which a third region relays writes; 0 if relaying is off
 	RegionByPinnedPrefix map[string]string `json:"pins"`          // the region to which each key prefix is pinned
 }
@@ -83,8 +83,8 @@ type Link struct {
 	UnappliedEntries  uint64   `json:"entries"`        // the number of the sender's log entries that the receiver has not applied
 	UnappliedWrites   uint64   `json:"writes"`         // the estimated number of the sender's writes that the receiver has not applied
 	LagSeconds        *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if the receiver is unreachable
-	SourceUnreachable bool     `json:"silent"`         // neither the receiver nor its peers reach the sender; LagSeconds is then the time since the last contact
-	ViaRegion         string   `json:"via,omitempty"`  // a third region that still reaches the sender while the receiver does not
+	SourceUnreachable bool     `json:"silent"`         // the sending region is unreachable, even by relay; LagSeconds is then the time since the last contact
+	ViaRegion         string   `json:"via,omitempty"`  // a region that can relay the sender's writes while the direct link is down
 	Relayed           bool     `json:"relayed"`        // the receiver fetches the sender's log entries through ViaRegion
 }
 

@@ -14,12 +14,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxComparableEntryLag is the largest replication lag, in entries of one log, at which the regions' data is still
-// compared.
+// maxLagEntriesForComparison is the replication lag above which the console skips comparing the regions' data.
 const maxComparableEntryLag = 5000
 
-// recentlyWrittenKeys returns the keys of the class with writes that only some regions had applied when they computed
-// their digests. It finds these keys by reading each log from the region that is furthest ahead.
+// recentlyWrittenKeys returns the keys whose writes had not reached all regions when the digests were computed. It
+// finds them in the replication logs.
 func recentlyWrittenKeys(ctx context.Context, sources []*regionPoller, digests []region.Digest, class region.Class) (map[string]bool, error) {
 	vectors, all := make([]crdt.Vector, len(digests)), crdt.Vector{}
 	for i, d := range digests {

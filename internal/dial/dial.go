@@ -14,7 +14,7 @@ import (
 // Dialer is like net.Dialer, with three differences: Timeout does not include the DNS lookup, a name's addresses are
 // tried in a staggered race, and cached addresses are used while the name servers do not respond.
 type Dialer struct {
-	// Timeout limits connecting to one address. A lost SYN is repeated after 1 s (RFC 6298).
+	// Timeout limits connecting to one address. It must exceed 1 s for TCP to retransmit a lost SYN (RFC 6298).
 	Timeout time.Duration
 	// Resolver defaults to net.DefaultResolver.
 	Resolver *net.Resolver

@@ -7,13 +7,12 @@ import (
 	"time"
 )
 
-// WithSoftTimeout returns a context that is canceled after limit plus the scheduling delay of this process. In an
-// overloaded process, a response that arrived in time may wait long for its goroutine to run, and a plain timeout would
-// blame the peer. The cause of the cancellation is os.ErrDeadlineExceeded.
+// WithLoadTolerantTimeout is like context.WithTimeout, but the timeout stretches when this process is short of CPU.
+// Local overload is then not mistaken for a slow peer. On expiry, the context's cause is os.ErrDeadlineExceeded.
 func WithSoftTimeout(ctx context.Context, limit time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		const steps = 10 // each step waits in the run queue, so ten steps are delayed more than the handling of a response is
+		const steps = 10 // sleep in several steps, so that each adds the current scheduling delay to the timeout
 		for range steps {
 			select {
 			case <-time.After(limit / steps):

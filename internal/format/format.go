@@ -16,34 +16,30 @@ package format
 // between regions and in the X-Format header. Zero means none or unknown.
 type Version byte
 
-// The numbers are stored, and must never change.
+// The format versions. Their numbers are stored on disk, and must never change.
 const (
 	// Initial is the first format. It has the record classes profile, counter, tags, prefs and handle. Every release
 	// reads it.
 	Initial Version = 1
 
-	// Text adds collaborative text records. It also adds the placeholders that replace writes to region-pinned keys in
-	// the replicated log. Release 210faf3 is the first to read it.
+	// Text is the format that adds collaborative text records. It also adds log placeholders for writes that must not
+	// leave their region.
 	Text Version = 2
 
-	// Deletion adds the deletion and expiry of records. Builds without it ignore the headers X-Expires and If-Match.
-	// Release 528b526a is the first to read it.
+	// Deletion is the format that adds record deletion and expiry. Older builds ignore X-Expires and If-Match.
 	Deletion Version = 3
 
-	// Atomic adds atomic batches, which can reserve unique names. Older builds would commit the writes of such a batch
-	// one by one. Release 528b526a is the first to read it.
+	// Atomic is the format that adds atomic batches. Older builds would commit such a batch one write at a time.
 	Atomic Version = 4
 
-	// Erasure adds the permanent erasure of user data, and the garbage collection of released unique names. Release
-	// 528b526a is the first to read it.
+	// Erasure is the format that adds permanent erasure of user data, and garbage collection of released handles.
 	Erasure Version = 5
 
-	// Stock adds stock records (inventory counters that never fall below 0). Release 528b526a is the first to read it.
+	// Stock is the format that adds inventory counters that never fall below 0.
 	Stock Version = 6
 
-	// Generation makes a write after a record's expiry start a fresh record (a new generation), for every data type. It
-	// also lets a deletion hide a record's rows at once and remove them later. The release after 528b526a is the first
-	// to read it.
+	// Generation is the format in which a write to any expired record starts a new, empty record. It also allows the
+	// rows of a deleted record to be removed in the background.
 	Generation Version = 7
 )
 

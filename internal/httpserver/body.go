@@ -54,7 +54,7 @@ func BodyUnread(req *fasthttp.RequestCtx) bool {
 }
 
 // markBodyRead records that the body of req was read completely. It returns io.ErrUnexpectedEOF if the client hung up
-// early, because fasthttp reports both cases as io.EOF.
+// early. fasthttp itself reports a truncated body as a plain io.EOF.
 func markBodyRead(req *fasthttp.RequestCtx) error {
 	if c, ok := req.Conn().(*conn); ok {
 		if c.sawEOF {
@@ -65,7 +65,7 @@ func markBodyRead(req *fasthttp.RequestCtx) error {
 	return nil
 }
 
-// Gunzip decompresses packed, the body of req, into the empty buffer b. It returns ErrTooLarge for a result of more
+// Gunzip decompresses the body of req into the empty buffer b. It returns ErrTooLarge for a result of more
 // than limit bytes, and ErrNoMemory if the memory budget is exhausted.
 func Gunzip(req *fasthttp.RequestCtx, b, packed []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
@@ -93,8 +93,8 @@ func (b *limitedBuffer) Write(p []byte) (n int, err error) {
 	return len(p), nil
 }
 
-// LingerIfBodyUnread must be called for each error response. If the request body is unread, the client may still be sending,
-// so the connection lingers before it is closed and the client can read the response.
+// LingerIfBodyUnread delays closing the connection while the client may still be sending. An immediate close would
+// reset the connection and lose the response. Call it for every error response.
 func LingerIfBodyUnread(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
 		c.clientSending.Store(BodyUnread(req))

@@ -15,8 +15,8 @@ const MaxConns = 16384
 var ErrTooManyConns = errors.New("too many connections")
 
 const (
-	// minIdleForEviction is how long a connection must have been idle before it may be closed to admit a new one. A
-	// recently used connection may be about to carry a request, whose outcome the client then could not know.
+	// minIdleForEviction is how long a connection must be idle before it may be closed to admit a new one. Closing a
+	// busier connection could cut off a request that is just being sent.
 	minIdleForEviction = time.Second
 	// evictionSampleSize is how many connections are examined to find one to evict. The one that has been idle longest
 	// is closed.

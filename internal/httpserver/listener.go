@@ -64,7 +64,7 @@ func (cs *listener) Accept() (net.Conn, error) {
 	for {
 		accepted, err := cs.Listener.Accept()
 		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-			time.Sleep(acceptRetryDelay) // fasthttp would stop serving if it got this error
+			time.Sleep(acceptRetryDelay) // out of file descriptors: retry, because returning the error would stop the server
 			continue
 		}
 		if err != nil {
@@ -151,8 +151,8 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// lingerAndClose discards incoming data for up to lingerTimeout, and then closes the connection. It reads from the raw
-// connection, which allows concurrent reads, because a server that is shutting down may still be reading too.
+// lingerAndClose discards incoming data for up to lingerTimeout, and then closes the connection. During shutdown the
+// server may be reading too, so it uses rawConn, which is safe for concurrent reads.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
 	if c.rawConn.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {

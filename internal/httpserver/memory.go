@@ -19,15 +19,14 @@ const DefaultMemoryBudget = 256 << 20
 // to this size is allocated before the body arrives.
 const smallBodyLimit = 64<<10 + 1 // one extra byte to detect the end of the body
 
-// TinyBodyLimit is the size up to which a body costs less memory than its connection, and is not charged to any budget.
+// MaxUnbudgetedBodyBytes is the size up to which a body is too small to be charged to a memory budget.
 const TinyBodyLimit = 4 << 10
 
 // IsSmallBody reports whether a body of n bytes is between TinyBodyLimit and smallBodyLimit.
 func IsSmallBody(n int) bool { return TinyBodyLimit < n && n < smallBodyLimit }
 
-// reserveSmallBodyMemory charges a body of n bytes to the budget for small bodies. It is called after the body has arrived, so
-// that slow clients reserve nothing. The budget exists because parsing thousands of such bodies would stall commits and
-// replication for seconds.
+// reserveSmallBodyMemory charges n bytes to the budget for small bodies, which keeps a flood of requests from stalling
+// commits. It is called after the body has arrived, so that slow clients reserve nothing.
 func (c *conn) reserveSmallBodyMemory(n int) error {
 	if c == nil || !IsSmallBody(n) || c.smallBodyBytes > 0 {
 		return nil
@@ -63,9 +62,8 @@ func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
 	return nil
 }
 
-// memoryLimit returns the limit on the server's total body memory that applies to this connection's request. Normally
-// that is the whole budget. It is halved once the request has held memory for longer than BodyTimeout, so that slow
-// clients cannot starve fast ones.
+// memoryLimit returns how full the server's memory budget may be for this request to continue. A request that has held
+// memory for longer than BodyTimeout gets half the limit, so that slow clients cannot starve fast ones.
 func (c *conn) memoryLimit() int64 {
 	if time.Since(c.reservedSince) > c.listener.server.BodyTimeout {
 		return c.listener.server.MemoryBudget / 2

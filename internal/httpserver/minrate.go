@@ -19,8 +19,8 @@ func minBytesPerWindow(limit time.Duration) int {
 // progress of a slow client would be invisible for minutes.
 const maxUnsentBytes = 64 << 10
 
-// extendReadDeadline extends the read deadline if n, the number of body bytes received since the last extension,
-// satisfies the minimum rate. It returns the new count: 0 after an extension, and otherwise n.
+// extendReadDeadline gives the client more time if it is sending fast enough. n counts the bytes received since the
+// last extension. The result is the updated count.
 func (c *conn) extendReadDeadline(n int) (int, error) {
 	if c == nil || n < minBytesPerWindow(c.listener.server.BodyTimeout) {
 		return n, nil

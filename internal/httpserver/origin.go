@@ -60,9 +60,8 @@ func (o AllowedOrigins) IsPreflight(req *fasthttp.RequestCtx) bool {
 	return req.IsOptions() && o.has(head.Peek("Origin")) && head.Peek("Access-Control-Request-Method") != nil
 }
 
-// AllowPreflight turns the response to req into a successful preflight response. It allows the methods in the
-// response's Allow header. Without that header it allows the requested method, so that the page can send its request
-// and read the error.
+// AllowPreflight approves a CORS preflight request for the methods in the response's Allow header. Without that header
+// it approves any method, so that the web page can see the real request's error.
 func AllowPreflight(req *fasthttp.RequestCtx) {
 	head := &req.Response.Header
 	methods := cmp.Or(string(head.Peek("Allow")), string(req.Request.Header.Peek("Access-Control-Request-Method")))

@@ -21,19 +21,18 @@ import (
 const (
 	// MaxHeaderBytes limits the size of a client's request line and headers.
 	MaxHeaderBytes = 16 << 10
-	// MaxForwardedHeaderBytes is the header size limit of a region. It exceeds MaxHeaderBytes because a router enlarges
-	// the requests that it forwards: it adds a version vector (2 KiB for a hundred logs), and a space after each
-	// header's colon.
+	// MaxForwardedHeaderBytes is a region's header size limit. It leaves room for what a router adds to a client's
+	// headers, such as a version vector.
 	MaxForwardedHeaderBytes = MaxHeaderBytes + 8<<10
-	// IdleTimeout exceeds the idle timeout of load balancers (up to 600 s), which could otherwise send a request just
-	// as the server closes the connection. Pangea's own clients close idle connections within a minute.
+	// IdleTimeout is longer than the idle timeouts of clients and load balancers (up to 600 s), so they close first.
+	// Otherwise they might send a request just as the server closes the connection.
 	IdleTimeout = 11 * time.Minute
-	// BodyTimeout and WriteTimeout are the values that regions and routers use for the Server fields of the same names.
+	// BodyTimeout and WriteTimeout are the standard timeouts for receiving a request body and sending a response.
 	BodyTimeout, WriteTimeout = 30 * time.Second, time.Minute
 )
 
-// workerIdleTimeout is how long fasthttp keeps an idle worker goroutine. It is also the interval of fasthttp's cleanup,
-// which wakes an otherwise idle process.
+// workerIdleTimeout is how long fasthttp keeps an idle worker goroutine. A shorter one wakes an idle process more
+// often.
 const workerIdleTimeout = 5 * time.Second
 
 // Server is an HTTP server with a timeout for every phase of a request. All fields except WrapConn, MaxConns and
@@ -49,8 +48,8 @@ type Server struct {
 	MaxStreams     int           // the limit of open-ended responses; defaults to the constant MaxStreams
 	MaxHeaderBytes int           // the size limit of the request line and headers, and of each connection's read buffer
 	HeaderTimeout  time.Duration // the time allowed for sending the headers, and for the first request on a connection
-	BodyTimeout    time.Duration // the window over which a request body must arrive at minBytesPerSecond
-	WriteTimeout   time.Duration // the window over which a response must be read at minBytesPerSecond
+	BodyTimeout    time.Duration // each period of this length, the client must send its body at minBytesPerSecond on average
+	WriteTimeout   time.Duration // each period of this length, the client must read the response at minBytesPerSecond on average
 	IdleTimeout    time.Duration // the time allowed between requests on a connection
 	DrainTimeout   time.Duration // the time allowed for requests in progress at shutdown
 	MemoryBudget   int64         // the total bytes allowed for large bodies
@@ -87,7 +86,7 @@ func (s *Server) newFastHTTPServer() *fasthttp.Server {
 		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).onStateChange(state) },
 		// The handler reads the body itself, and enforces its own size limit.
 		StreamRequestBody:            true,
-		MaxRequestBodySize:           1, // the bytes that fasthttp reads before it calls the handler
+		MaxRequestBodySize:           1, // with streaming, this only limits how much fasthttp reads before calling the handler
 		DisablePreParseMultipartForm: true,
 		ReadBufferSize:               s.MaxHeaderBytes,
 		ReadTimeout:                  s.HeaderTimeout,
@@ -104,14 +103,14 @@ func (s *Server) newFastHTTPServer() *fasthttp.Server {
 
 // requestConfig switches to BodyTimeout once the headers of a request with a body have been read.
 func (s *Server) requestConfig(head *fasthttp.RequestHeader) (c fasthttp.RequestConfig) {
-	if head.ContentLength() > 0 || head.ContentLength() == -1 { // -1 is chunked
+	if head.ContentLength() > 0 || head.ContentLength() == -1 { // a length of -1 means chunked encoding
 		c.ReadTimeout = s.BodyTimeout
 	}
 	return c
 }
 
-// handleReadError handles a request that fasthttp could not read. A client that has sent nothing gets no response, because it
-// would mistake that for the response to its next request.
+// handleReadError responds to a request that fasthttp could not read. It sends nothing on an idle connection: the
+// client would mistake the error for the response to its next request.
 func (s *Server) handleReadError(req *fasthttp.RequestCtx, err error) {
 	c := req.Conn().(*conn)
 	if !c.receivedData {

@@ -15,10 +15,9 @@ const MaxStreams = 16384
 // streamShutdownGrace is how long an open-ended response may continue after shutdown has begun.
 const streamShutdownGrace = 200 * time.Millisecond
 
-// BeginStream declares that the response to req is open-ended and uses the given number of file descriptors. Its
-// connection no longer counts toward MaxConns, is closed after the response, and does not delay shutdown. BeginStream
-// returns false if there are MaxStreams streams already, or if streams would use more than three quarters of the file
-// descriptor limit.
+// BeginStream marks the response to req as a long-lived stream. A stream does not count toward MaxConns or delay
+// shutdown, and its connection is not reused. BeginStream returns false if there are too many streams or too few file
+// descriptors.
 func BeginStream(req *fasthttp.RequestCtx, files int) bool {
 	c, ok := req.Conn().(*conn)
 	if !ok {

@@ -52,8 +52,8 @@ func temporaryListenError(ctx context.Context, address string) error {
 	return nil
 }
 
-// CheckReachable returns an error if a host name in addresses resolves to a loopback address although some region is on
-// another machine. The hosts file of Debian and Ubuntu often maps the machine's own name to loopback.
+// CheckNotResolvedToLoopback rejects host names that resolve to loopback in a multi-machine deployment, where peers
+// could not connect. Debian's /etc/hosts often maps the machine's own name to loopback.
 func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...string) error {
 	elsewhere := func(r topology.Region) bool { return !resolvesToLoopback(ctx, r.HTTP) }
 	for _, address := range addresses {

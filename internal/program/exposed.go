@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// InsecureExposureAdvice is the advice for a deployment that other machines can reach without TLS and credentials.
+// EnableTLSAdvice tells the operator how to secure a deployment that is exposed without TLS.
 const InsecureExposureAdvice = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
 
 // WarnIfExposed logs a warning if other machines can reach the deployment without TLS and credentials, unless

@@ -20,7 +20,7 @@ func ProgressWriter(c *cli.Command) io.Writer {
 	return c.Root().Writer
 }
 
-// PrintResult prints a command's result: as JSON if -json is set, and otherwise by calling text.
+// PrintResult prints a command's result: as JSON if -json is set, and otherwise by calling printText.
 func PrintResult(c *cli.Command, found any, text func(io.Writer)) error {
 	if !c.Bool("json") {
 		text(c.Root().Writer)

@@ -94,8 +94,8 @@ func (o *logWriter) drain() {
 	}
 }
 
-// takeBuffered removes and returns the buffered log lines. If there are none, it wakes the callers that wait for a
-// flush, and the writing goroutine must exit.
+// takeBuffered removes and returns the buffered log lines. If there are none, it signals that the flush is complete.
+// The caller must then stop draining.
 func (o *logWriter) takeBuffered() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()

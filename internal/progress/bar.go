@@ -117,8 +117,7 @@ type ServiceBar struct {
 	startedAt               time.Time
 }
 
-// StartServiceBar returns a progress bar for the given number of services. The parameters first and last are the status
-// texts that a service reports when it begins and when it is done.
+// StartServiceBar returns a progress bar that advances each time a service reports doneStatus.
 func StartServiceBar(out io.Writer, parts int, first, last string) *ServiceBar {
 	return &ServiceBar{Bar: Start(out, "parts", parts), startStatus: first, doneStatus: last, startedAt: time.Now()}
 }

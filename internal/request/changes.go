@@ -13,8 +13,7 @@ import (
 // ChangesPath is the route of the change feed.
 const ChangesPath = "/changes"
 
-// Changes returns a request for the change feed of the keys with the given prefixes. The parameter after is the id of
-// the last event received. If it is "", the feed starts now.
+// Changes returns a request for the change feed of the given key prefixes. If lastEventID is "", the feed starts now.
 func Changes(prefixes []string, after string) Request {
 	query := url.Values{"prefix": prefixes}
 	if after != "" {

@@ -15,7 +15,7 @@ type Response struct {
 	Tags        []string        `json:"tags"`
 	Text        string          `json:"text"`
 	Claimant    string          `json:"claimant"` // the holder of a handle (a unique name)
-	OwnerRegion string          `json:"owner"`    // the leader region for the requested unique name
+	OwnerRegion string          `json:"owner"`    // the leader region of the requested handle (a unique name)
 	Vector      string          `json:"version_vector"`
 
 	Level                                // the inventory counts of a stock record
@@ -27,7 +27,7 @@ type Response struct {
 	NextPageRegion        string            `json:"next_region"`
 	OmittedPinnedPrefixes map[string]string `json:"pinned"`
 
-	HeaderVector string        `json:"-"` // the X-Version-Vector header; unlike the vector in the body, it is abbreviated if it is very long
+	HeaderVector string        `json:"-"` // the X-Version-Vector header, which the server abbreviates if it is very long
 	NDJSONBody   []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
 	Region       string        `json:"-"` // the region that responded, if any
 	RetryAfter   time.Duration `json:"-"` // how long to wait before retrying
@@ -75,9 +75,8 @@ func RemoveTag(key, tag string) Request {
 	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/remove", Body: jsonObject("tag", tag)}
 }
 
-// Edit is a change to a text: it removes Delete characters at the offset At, and inserts Insert there. Offsets and
-// lengths are in Unicode code points. They refer to the version of the text that the field Seen names, or to the
-// current version if Seen is empty.
+// Edit is a change to a text: it removes Delete characters at offset At, and inserts Insert there. Characters are
+// Unicode code points. Seen identifies the text version that the offset refers to; empty means the current version.
 type Edit struct {
 	At     int // the position of the edit, or End to append
 	Delete int

@@ -12,7 +12,7 @@ import (
 // A server advertises its data format version in the FormatHeader of its response to HealthPath. Clients check it
 // before using a newer feature, because older builds ignore headers such as X-Expires and write anyway.
 //
-// Only HealthPath shows a router's own version. On other paths, a router may forward the header of a newer region.
+// Other paths do not reveal a router's own version, because the router forwards the region's header.
 const (
 	FormatHeader = "X-Format"
 	HealthPath   = "/healthz"

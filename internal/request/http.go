@@ -13,10 +13,10 @@ import (
 	"strings"
 )
 
-// maxResponseBytes exceeds the size of the largest possible response, which is a set of tags.
+// maxResponseBytes limits the size of a response body. It is larger than any valid response.
 const maxResponseBytes = 64 << 20
 
-// Send sends the request once to the region or router at the URL base, and returns the response and its whole body.
+// Send sends the request once to the region or router at baseURL, and returns the response and its whole body.
 func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http.Response, []byte, error) {
 	resp, err := r.Open(ctx, via, base)
 	if err != nil {
@@ -33,8 +33,8 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	if err != nil {
 		return nil, err
 	}
-	// The header idempotency-key is in lower case so that net/http does not recognize it. Otherwise net/http would
-	// retry the request by itself, and a router might send the retry to another region.
+	// net/http automatically retries requests that have an Idempotency-Key header. Lower case prevents that. A retry
+	// could reach another region and be applied twice.
 	for name, value := range map[string]string{
 		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.IdempotencyKey,
 		"X-Expires": r.Expires, "traceparent": r.TraceParent, "tracestate": r.TraceState,
@@ -102,8 +102,7 @@ func RootCause(err error) error {
 	return err
 }
 
-// withoutScheme removes "http://" from the URL in err. The scheme would mislead: command-line tools always use http
-// URLs, and their dialer adds TLS if the deployment requires it.
+// stripURLSchemeFromError removes "http://" from the URL in err. It would mislead, because the dialer may add TLS.
 func withoutScheme(err error) error {
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		failed.URL = strings.TrimPrefix(failed.URL, "http://")

@@ -21,7 +21,7 @@ type Request struct {
 
 	Ack                   string // X-Ack: which regions must have stored a write: local, peer or all
 	MinVector             string // X-Min-Version-Vector: the oldest state that the response may reflect
-	IdempotencyKey        string // Idempotency-Key: a repeat in the same region has no effect
+	IdempotencyKey        string // Idempotency-Key: a region applies only the first write with this key
 	Region                string // X-Only-Region: the only region that may perform the write
 	WaitSeconds           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
 	PreferMinimalResponse bool   // Prefer: return=minimal: the response to a write may omit the body

@@ -21,9 +21,9 @@ type Problem struct {
 	Home     string `json:"home,omitempty"`           // the region to which the key is pinned
 	Prefix   string `json:"prefix,omitempty"`         // the key prefix by which the key is pinned to a region
 	Text     string `json:"text,omitempty"`           // the record's current text, if an edit was refused because its base version is too old
-	ID       string `json:"id,omitempty"`             // the id of the erasure, or of the write in a batch, that the error concerns
+	ID       string `json:"id,omitempty"`             // the ID of the erasure or batch line that the error concerns
 	Vector   string `json:"version_vector,omitempty"` // the version vector of the state that the response reflects
-	Region   string `json:"region,omitempty"`         // the region that blocks the request: it holds the needed stock units, or has reserved the unique name
+	Region   string `json:"region,omitempty"`         // the region that holds the needed stock units or name reservation
 	Level           // the stock's unit counts, if a purchase was refused
 }
 
@@ -54,7 +54,7 @@ func (r Request) ParseResponse(resp *http.Response, body []byte) (Response, erro
 	response, err := r.ParseBody(resp.StatusCode, body)
 	response.Region, response.RetryAfter = resp.Header.Get("X-Served-By"), parseRetryAfter(resp.Header.Get("Retry-After"))
 	response.HeaderVector = resp.Header.Get("X-Version-Vector")
-	response.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // zero without the header
+	response.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // the zero time if the header is missing
 	response.Vector = cmp.Or(response.Vector, response.HeaderVector)
 	return response, err
 }
@@ -91,5 +91,5 @@ func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 			return a, nil
 		}
 	}
-	return a, &Problem{Status: status, Type: "about:blank", Title: "the response is not Pangea's", Detail: fmt.Sprintf("%.200q", body)} // probably from a proxy
+	return a, &Problem{Status: status, Type: "about:blank", Title: "the response is not Pangea's", Detail: fmt.Sprintf("%.200q", body)} // an unparsable response probably comes from a proxy
 }

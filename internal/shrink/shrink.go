@@ -3,9 +3,8 @@ package shrink
 
 import "slices"
 
-// MinimizeSteps returns a failing subsequence of steps from which no single step can be removed. It tries removing
-// halves first, then smaller chunks (delta debugging, Zeller and Hildebrandt, 2002). The full sequence must fail. For a
-// flaky failure, the callback fails can run the steps several times.
+// MinimizeSteps shortens a failing sequence of steps until removing any one step makes it pass. It uses delta debugging
+// (Zeller and Hildebrandt, 2002). For a flaky failure, stillFails can run the steps several times.
 func MinimizeSteps[T any](steps []T, fails func([]T) bool) []T {
 	for size := (len(steps) + 1) / 2; size > 0; {
 		smaller, found := removeChunk(steps, size, fails)
@@ -21,8 +20,8 @@ func MinimizeSteps[T any](steps []T, fails func([]T) bool) []T {
 	return steps
 }
 
-// removeChunk looks for a run of consecutive steps, of the given size, without which the sequence still fails. It
-// returns the remaining steps. Later runs are tried first, because steps after a failure cannot have caused it.
+// removeChunk tries to remove size consecutive steps so that the sequence still fails. It tries the last steps first,
+// because steps after a failure cannot have caused it.
 func removeChunk[T any](steps []T, size int, fails func([]T) bool) (rest []T, found bool) {
 	for end := len(steps); end > 0; end -= size {
 		rest := slices.Concat(steps[:max(0, end-size)], steps[end:])

@@ -60,8 +60,7 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 	return written, err
 }
 
-// ioOp is the state of a connection's read or write system call. Its function values are bound once, to avoid an
-// allocation per call.
+// syscallState holds the arguments and results of a connection's read or write. It is reused to avoid allocations.
 type ioOp struct {
 	syscall   func(fd uintptr, p []byte) (int, error)
 	waitReady func(ready func(fd uintptr) bool) error

@@ -8,8 +8,7 @@ type Headers struct {
 	State  string // "" if there is none
 }
 
-// Size limits of the trace headers. They are small enough that a region can add both headers to a forwarded request of
-// maximum size.
+// Size limits of the trace headers. They keep a forwarded request within the receiver's header size limit.
 const (
 	maxParentBytes = 512 // allows for future versions with more fields
 	maxStateBytes  = 4096

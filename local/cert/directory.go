@@ -36,7 +36,7 @@ type Certificate struct {
 	Hosts       []string  `json:"hosts,omitempty"`
 	Expires     time.Time `json:"expires,omitzero"` // the earliest expiry in the certificate chain
 	State       State     `json:"state"`
-	StateReason string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
+	StateReason string    `json:"reason,omitempty"` // explains State, or warns that the issuing CA expires first
 
 	Holder       trust.Identity `json:"-"` // the identity that the certificate was issued to; zero for a CA certificate
 	RevocationID string         `json:"-"` // the certificate's identifier in the revocation list
@@ -74,7 +74,7 @@ func (d Directory) List() ([]Certificate, error) {
 	return list, err
 }
 
-// listHolders returns, by name, every identity that has a certificate file or, as a server in topology.yaml, needs one.
+// listCertIdentities returns the owners of all certificate files, plus all servers in topology.yaml, by name.
 func (d Directory) listHolders() (map[string]trust.Identity, error) {
 	holders := map[string]trust.Identity{}
 	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Identity{})))
@@ -112,8 +112,7 @@ func (d Directory) inspectCertificate(t *trust.Trust, h trust.Identity) Certific
 	return c
 }
 
-// withDetails returns a copy of the Certificate with the serial number, hosts, expiry and state filled in from the
-// parsed certificate x.
+// withParsedCertDetails returns a copy of c with the serial number, hosts, expiry and state taken from x.
 func (c Certificate) withDetails(x trust.CertStatus) Certificate {
 	c.Serial, c.RevocationID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {

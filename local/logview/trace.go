@@ -57,9 +57,8 @@ type traceSearch struct {
 	replicationEntryIDs map[string]bool // IDs of the replication log entries that the trace's lines refer to
 }
 
-// findTraceLines returns the log lines of trace id. It reads each input only once, because it may be a pipe. Lines
-// about a replication log entry can precede the line that links the entry to the trace, so they are spooled to a
-// temporary file for a second pass.
+// findTraceLines returns the log lines of a trace. The first pass finds the lines with the trace ID. The second finds
+// the lines about replicating the traced writes. It reads from a temporary file, because an input may be a pipe.
 func findTraceLines(id string, inputs []NamedReader) ([]logLine, error) {
 	later, err := os.CreateTemp("", "pangea-trace-")
 	if err != nil {
@@ -86,8 +85,8 @@ func findTraceLines(id string, inputs []NamedReader) ([]logLine, error) {
 	return s.matchedLines, err
 }
 
-// collectByTraceID is the first pass of the search: it collects a log line that carries the trace ID. Other lines that may
-// mention a replication log entry are saved to the given writer for the second pass.
+// collectByTraceID keeps a log line if it has the trace ID. Other lines about replication go to spool for a second
+// pass.
 func (s *traceSearch) collectByTraceID(text string, later *bufio.Writer) error {
 	if !strings.Contains(text, s.traceID) {
 		if strings.Contains(text, "seq") {
@@ -105,8 +104,7 @@ func (s *traceSearch) collectByTraceID(text string, later *bufio.Writer) error {
 	return s.add(l)
 }
 
-// collectByEntryID is the second pass of the search: it collects a log line about a replication log entry that contains a
-// traced write. Lines that carry another trace's ID are skipped.
+// collectByEntryID keeps a log line if it is about the replication of a traced write. It skips lines of other traces.
 func (s *traceSearch) collectByEntryID(text string) error {
 	if l := parseCollectedLine(text); s.replicationEntryIDs[l.replicationEntryID()] && l.attr(trace.IDAttrKey) == "" {
 		return s.add(l)

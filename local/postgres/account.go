@@ -70,9 +70,7 @@ func (a osUser) uid() int {
 	return int(a.credential.Uid)
 }
 
-// checkOwnership returns an error if a Postgres data directory below the directory home belongs to another user, so
-// that Postgres could not read it. That happens if another user created the data, or if it was restored on a machine
-// with different user IDs.
+// checkOwnership returns an error if a data directory in dataRoot belongs to another user. Postgres could not read it.
 func (a osUser) checkOwnership(home string) error {
 	clusters, _ := os.ReadDir(home) // the directory may not exist yet
 	for _, c := range clusters {

@@ -25,14 +25,13 @@ type Cluster struct {
 	host, port      string
 	maxConnections  int
 	bin             Binaries
-	parentDirAccess dirAccess    // whether Postgres opens the data directory's parent by path or by inherited descriptor; set by PrepareStart
+	parentDirAccess dirAccess    // how Postgres reaches the data directory's parent; set by PrepareStart
 	templateDataDir string       // optional data directory that Init copies instead of running initdb
 	removeTemporary func() error // deletes a temporary cluster; nil for other clusters
 }
 
-// New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. The directory
-// must be below one returned by ResolveDataRoot. If bin is the zero value, the cluster can be queried, stopped and
-// removed, but not started.
+// New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. dir must be
+// inside a directory returned by ResolveDataRoot. bin is needed only to start the cluster.
 func New(dir, address string, bin Binaries) *Cluster {
 	host, port, _ := net.SplitHostPort(address) // with an invalid address, the server logs an error and exits
 	return &Cluster{dir: dir, host: host, port: port, maxConnections: 60, bin: bin}
@@ -163,9 +162,8 @@ func (c *Cluster) programCommand(ctx context.Context, name string, args ...strin
 // maxSocketPathLen is the longest path of a unix socket that every system accepts.
 const maxSocketPathLen = 103
 
-// socketDir returns the directory for the server's Unix socket. It is next to the data directory rather than inside,
-// because other users cannot enter the data directory. If that path is too long for a socket or unsafe in a connection
-// string, a directory in /tmp is used.
+// socketDir returns the directory for the server's Unix socket. It is beside the data directory, which other users
+// cannot enter. It falls back to /tmp if the path is too long or has special characters.
 func (c *Cluster) socketDir() string {
 	dir := c.dir + ".socket"
 	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPathLen && shellSafePathPattern.MatchString(dir) {

@@ -14,9 +14,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// copySymlinkedClusters gives a copy of a stack's folder its own Postgres data, because its symlink still points to the
-// original's data. It copies the data directories from the symlink's target to the directory given as beside, and
-// removes the symlink. It can be retried after an interruption.
+// copySymlinkedClusters copies the Postgres data that link points to into destDir, and removes link. This stops a
+// copied project folder from sharing data with the original. It can be retried after an interruption.
 func copySymlinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {

@@ -11,15 +11,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// systemDataDir is the fallback location for Postgres data, used when the Postgres user cannot own files in the stack's
-// folder. Builds up to commit 210faf3 also used it whenever that user could not enter the folder.
+// systemDataDir holds Postgres data when the Postgres user cannot own files in the stack's folder.
 const systemDataDir = "/var/lib/pangea"
 
-// ResolveDataRoot returns the real location of dir, the parent of a stack's Postgres data directories. That is normally dir
-// itself, or its target if dir is a symlink.
-//
-// If the symlink was copied along with the stack's folder, its target belongs to the original stack. The result is then
-// dir + ".own".
+// ResolveDataRoot returns the directory that holds a stack's Postgres data: dir, or its target if dir is a symlink. A
+// copied stack must not share the original's data, so a copied symlink resolves to dir + ".own" instead.
 func ResolveDataRoot(dir string) string {
 	beside := dir + ".own"
 	if _, err := os.Lstat(beside); err == nil {
@@ -44,9 +40,8 @@ func isOriginalSymlink(link, target string) bool {
 	return err == nil && string(owner) == symlinkIdentity(link)
 }
 
-// symlinkPredatesClusters reports whether the symlink is older than every Postgres data directory in its target. That
-// distinguishes the original symlink, created before the data, from a later copy. It is the fallback for builds up to
-// commit 210faf3, which did not record the original's identity.
+// symlinkIsOlderThanDataDirs reports whether link was created before every Postgres data directory in target. If not,
+// link is a copy. The check is needed for older builds, which did not record the original symlink's inode.
 func symlinkPredatesClusters(link, target string) bool {
 	var s unix.Stat_t
 	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes PG_VERSION once, so its mtime is the cluster's creation time
@@ -55,15 +50,14 @@ func symlinkPredatesClusters(link, target string) bool {
 	}
 	return !slices.ContainsFunc(versions, func(file string) bool {
 		info, err := os.Stat(file)
-		return err != nil || info.ModTime().UnixNano() <= s.Ctim.Nano() // ctime is the only timestamp that a copy cannot preserve
+		return err != nil || info.ModTime().UnixNano() <= s.Ctim.Nano() // use the symlink's ctime, because copying can preserve its mtime
 	})
 }
 
-// symlinkIdentityFile returns the path of the file that records which symlink was originally created for the directory target.
+// originalSymlinkRecordFile returns the file that stores the inode and device of the original symlink to target.
 func symlinkIdentityFile(target string) string { return target + ".owner" }
 
-// symlinkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
-// a parent directory.
+// symlinkInodeAndDevice identifies a symlink. The result changes if the symlink is copied, but not if it is moved.
 func symlinkIdentity(link string) string {
 	var s unix.Stat_t
 	if unix.Lstat(link, &s) != nil {

@@ -24,9 +24,8 @@ type dirAccess struct {
 	viaDescriptor bool
 }
 
-// findDirAccess determines whether this OS user can enter dir by path or through an inherited descriptor. It returns
-// false if neither works. It tries both in a shell, because permission bits do not reveal inaccessible parents or file
-// systems that remap owners.
+// findDirAccessMethod tests whether this OS user can enter dir, by path or through an inherited descriptor. It runs a
+// real shell as that user, because permission bits can mislead.
 func (a osUser) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
 	ways := []dirAccess{{dir: dir}, {dir: dir, viaDescriptor: true}}
 	if !shellSafePathPattern.MatchString(dir) {
@@ -40,8 +39,8 @@ func (a osUser) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok 
 	return dirAccess{}, false
 }
 
-// commandWithDirAccess returns a command that runs as this OS user. If the dirAccess requires it, the child inherits an
-// open descriptor of the directory. The descriptor is closed when the command is garbage-collected.
+// commandWithDirAccess returns a command that runs as this OS user and can enter d's directory. If necessary, it passes
+// the directory as an open descriptor, which the garbage collector closes.
 func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
 	if d.viaDescriptor {
@@ -52,8 +51,7 @@ func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccess, path stri
 	return cmd
 }
 
-// pathForChild returns the path by which a child process can open the given file. If the child reaches the directory through an
-// inherited descriptor, paths inside it are rewritten to start with inheritedDirPath.
+// pathForChildProcess rewrites path to go through the child's inherited directory descriptor, if one is used.
 func (d dirAccess) pathForChild(path string) string {
 	if below, err := filepath.Rel(d.dir, path); d.viaDescriptor && err == nil && filepath.IsLocal(below) {
 		return filepath.Join(inheritedDirPath, below)

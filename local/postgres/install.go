@@ -97,8 +97,7 @@ func aptInstall(ctx context.Context) error {
 	return apt.Install(ctx, "postgresql", "postgresql-client")
 }
 
-// downloadDir returns the directory for downloaded binaries. For root it is outside the home directory, which the
-// Postgres user cannot enter.
+// downloadDir returns the directory for downloaded binaries. It avoids root's home, which Postgres cannot enter.
 func downloadDir() string {
 	if os.Geteuid() == 0 {
 		return filepath.Join(systemDataDir, "postgresql")

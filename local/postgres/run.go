@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/lib/pq" // a dependency of embedded-postgres; only region/store uses pgx
+	"github.com/lib/pq" // this driver is already a dependency, through embedded-postgres
 
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/local/process"

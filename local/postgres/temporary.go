@@ -12,9 +12,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// StartTemporary starts a new Postgres cluster in a subdirectory of parent, or of the system's temporary directory if parent
-// is empty. The Postgres user needs access to parent. The call takes about two seconds, unless it must install Postgres
-// first. Close deletes the cluster.
+// StartTemporary starts a throwaway Postgres cluster below parent, which the Postgres user must be able to enter. An
+// empty parent means the system's temporary directory. Close deletes the cluster.
 func StartTemporary(ctx context.Context, parent string) (*Cluster, error) {
 	bin, err := EnsureInstalled(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {

@@ -8,9 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// timerSlack is how long the kernel may delay the timers of started programs, like systemd's TimerSlackNSec. It is
-// raised to reduce wakeups: a busy Go runtime otherwise wakes every 20 µs (sysmon). With ten programs on two
-// processors, those wakeups cost a sixth of the CPU and double the p99 write latency.
+// timerSlack is how long the kernel may delay the timers of started programs. Without it, a busy Go runtime wakes every
+// 20 µs. With ten programs on two CPUs, those wakeups double the p99 write latency.
 const timerSlack = time.Millisecond
 
 // startWithTimerSlack starts cmd with its Linux timer slack set to timerSlack. It sets the value on the current thread

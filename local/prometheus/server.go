@@ -52,7 +52,7 @@ func (s *Server) Run(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, s.executablePath, "--config.file="+s.cfg.ConfigFile, "--web.listen-address="+s.cfg.Address,
 		"--storage.tsdb.path="+filepath.Join(s.cfg.DataDir, "data"), "--storage.tsdb.retention.time="+retention)
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach Prometheus only through ctx
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // its own process group keeps Ctrl-C from signaling Prometheus directly
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = stopTimeout
 	err = cmd.Run()

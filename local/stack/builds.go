@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// SwapRegionExecutable kills a region's process and restarts it with the executable program, or with the stack's own build if
-// program is empty. It does not wait for readiness.
+// SwapRegionExecutable kills a region's process and restarts it with the given executable. An empty path selects the
+// default. It does not wait for readiness.
 func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
@@ -39,8 +39,8 @@ func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string
 	})
 }
 
-// swappedExecutableSymlink returns the path of the symlink to the executable chosen by SwapRegionExecutable. The symlink is named "region"
-// because pangea selects its command by the name it is invoked as.
+// executableOverrideSymlink returns the path of the symlink to a region's replacement executable. The symlink must be
+// named "region", because pangea selects its command by argv[0].
 func (s *Stack) swappedExecutableSymlink(region string) string {
 	return s.statePath("builds", region, "region")
 }

@@ -19,9 +19,8 @@ import (
 // ErrDecommissionIncomplete means that a removed region exited early, and may hold writes that no other region has.
 var ErrDecommissionIncomplete = errors.New("it has ended before the others had its log")
 
-// decommissionMarker is written to a removed region's settings file to record that its peers may still lack some of its
-// writes. The marker is followed by the size of the process's log file at that time, which is where the search for the
-// completion message starts.
+// decommissionMarker starts the settings file of a region that is being decommissioned. A byte offset into the region's
+// log file follows. Only a completion message after that offset counts.
 const decommissionMarker = "leaving\n" + settingsSeparator
 
 // removedProcesses returns the processes that are no longer in topology.yaml but are still running or have not finished
@@ -78,15 +77,15 @@ func (s *Stack) decommission(ctx context.Context, name string, report ProgressFu
 			return fmt.Errorf("%s does not run, and may lack writes of %s: %s", part, name, back)
 		}
 	}
-	// Overwrite the region's settings file with the decommissioning marker. If the region is added back to
-	// topology.yaml before it exits, Up then sees changed settings and restarts it.
+	// Mark the region as being decommissioned. This overwrites its saved settings, so Up restarts the region if it is
+	// added back to topology.yaml.
 	if !strings.HasPrefix(string(settings), decommissionMarker) {
 		if err := os.WriteFile(s.settingsFile(name), fmt.Append([]byte(decommissionMarker), fileSize(s.LogFile(name))), 0o600); err != nil {
 			return err
 		}
 	}
 	for _, needed := range []string{"postgres-" + strings.TrimPrefix(name, "region-"), name} {
-		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // resume it if paused: the user cannot, because topology.yaml no longer lists it
+		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // a paused region or database could not hand over its writes
 			return err
 		}
 	}

@@ -26,8 +26,7 @@ const remoteStatusTimeout = 8 * time.Second
 // started a region in this folder.
 func (s *Stack) IsDeployedRemotely() bool { return s.topo.IsMultiHost() && !s.wasStartedLocally() }
 
-// mayRunUnderSystemd reports whether something other than Up, such as systemd, may be running the processes on this
-// machine.
+// mayRunUnderSystemd reports whether a service manager, rather than `pangea up`, may be running the local processes.
 func (s *Stack) mayRunUnderSystemd() bool {
 	return !s.wasStartedLocally() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.HasExternalDatabase() })
 }
@@ -39,8 +38,8 @@ func (s *Stack) wasStartedLocally() bool {
 	})
 }
 
-// DatabaseOnRemoteLoopback reports whether the named region runs on another machine and reaches its database over
-// loopback. From this machine, that address would lead to the wrong database.
+// DatabaseIsLocalToRemoteHost reports whether the named region runs on another machine and has its database on
+// localhost. That database cannot be reached from here.
 func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
 	r, _ := s.topo.Region(name)
 	if u, err := url.Parse(r.DSN()); r.HasExternalDatabase() && (err != nil || !loopback.IsHost(u.Host)) {

@@ -62,7 +62,7 @@ func (s *Stack) MarkForceRemoved(regions []string) error {
 			err = os.WriteFile(s.forceRemovedMarkerFile(name), nil, 0o644)
 		}
 		if err == nil {
-			err = os.RemoveAll(s.settingsFile("region-" + name)) // cancels any pending decommissioning
+			err = os.RemoveAll(s.settingsFile("region-" + name)) // this file may mark a pending decommissioning, which no longer applies
 		}
 		if err != nil {
 			return err
@@ -71,7 +71,7 @@ func (s *Stack) MarkForceRemoved(regions []string) error {
 	return nil
 }
 
-// IsForceRemoved reports whether the region's data on disk dates from before a forced removal.
+// IsForceRemoved reports whether the region was forcibly removed. If so, its data on disk must not be reused.
 func (s *Stack) IsForceRemoved(region string) bool {
 	_, err := os.Stat(s.forceRemovedMarkerFile(region))
 	return err == nil

@@ -14,8 +14,7 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// tmpfsOptions are the mount options of a disk that FillDisk may fill. The size fits an experiment's database and two
-// copies.
+// tmpfsOptions are the mount options for disk-full tests. The size fits three copies of a test database.
 const tmpfsOptions = "size=640m,mode=755"
 
 // tmpfsMountPoint returns the directory where mountDisks mounts the tmpfs for a region's database.

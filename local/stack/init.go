@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// InitTopology writes a default topology.yaml to root if there is none. The parameter ports is an offset for all port
-// numbers; if it is not zero, an existing file is updated with it too. InitTopology reports whether it wrote the file.
+// InitTopology writes a default topology.yaml to root if there is none. A non-zero portOffset shifts all port numbers,
+// even in an existing file. InitTopology reports whether it wrote the file.
 func InitTopology(root string, ports int) (written bool, err error) {
 	file, mode := filepath.Join(root, "topology.yaml"), os.FileMode(0o644)
 	if info, err := os.Stat(file); err == nil {

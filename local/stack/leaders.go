@@ -14,8 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// electionTimeout bounds the wait for the regions to elect leaders for handles (unique names). During a partition the
-// election may never finish.
+// electionTimeout bounds the wait for leader election, which may never finish during a partition.
 const electionTimeout = 10 * time.Second
 
 // WaitForLeaders waits until all regions agree on the leaders for handles (unique names), so that clients can claim
@@ -40,8 +39,8 @@ func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
 	return err
 }
 
-// checkLeaders returns an error unless all regions agree on the leaders for handles (unique names) and accept claims.
-// It returns nil if a region runs an old build without GET /world, because no election takes place then.
+// checkHandleLeadersElected returns an error unless all regions agree on the leaders and accept claims of handles
+// (unique names). It returns nil if a region's build is too old to hold elections.
 func (s *Stack) checkLeaders(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
@@ -67,8 +66,7 @@ func (s *Stack) checkLeaders(ctx context.Context) error {
 	return nil
 }
 
-// shardsByHomeRegion returns, by region name, the range of handle (unique name) shards for which that region is the preferred
-// leader.
+// shardsByHomeRegion maps each region to the range of shards for which it is the preferred leader.
 func shardsByHomeRegion(w region.WorldStatus) map[string]string {
 	homes := map[string]string{}
 	for _, h := range w.Homes {

@@ -47,9 +47,8 @@ func ForceRemoveRegions(root string, lost []string) error {
 	})
 }
 
-// editTopologyRegions edits the region list in topology.yaml with the given function. It writes nothing unless the number of
-// regions changes by n and the remaining regions keep their addresses. The text todo appears in the error message, and
-// says how to make the edit by hand.
+// editTopologyRegions applies change to topology.yaml. The edit must alter the number of regions by n and keep the
+// other regions' addresses. Otherwise nothing is written.
 func editTopologyRegions(root string, n int, todo string, change func(text []byte) []byte) error {
 	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
 		return change(text)

@@ -13,8 +13,7 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// hasAddressConflict reports whether any of the given processes needs an address on which a different process is
-// listening. The map ours holds the pids of the stack's running processes, by name.
+// hasAddressConflict reports whether any of the processes needs an address on which a different process is listening.
 func hasAddressConflict(ctx context.Context, parts []processSpec, ours map[string]int) bool {
 	return slices.ContainsFunc(parts, func(p processSpec) bool {
 		return slices.ContainsFunc(p.listenAddresses, func(address string) bool {
@@ -24,9 +23,7 @@ func hasAddressConflict(ctx context.Context, parts []processSpec, ours map[strin
 	})
 }
 
-// checkPorts returns an error if any of the given processes needs an address that is in use outside the stack. The map
-// ours holds the stack's own pids. The error names only the first conflict and counts the rest, because a second stack
-// would conflict on every port.
+// checkPorts returns an error if a program outside the stack is listening on an address that the processes need.
 func checkPorts(ctx context.Context, parts []processSpec, ours map[string]int) error {
 	var taken []error
 	for _, p := range parts {

@@ -100,8 +100,8 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 	return found
 }
 
-// addPeerProblem adds a problem if a region reports its peer as unreachable, deregistered or not ready. The parameter responds
-// says whether this program could reach the peer; if so, an unreachable peer suggests a firewall.
+// addPeerProblem adds a problem if a region reports its peer as unreachable, deregistered or not ready. If this program
+// can reach a peer that the region cannot, it suggests checking the firewall.
 func (p *problemList) addPeerProblem(topo *topology.Topology, peer region.PeerStatus, responds bool) {
 	r, _ := topo.Region(peer.Region)
 	stream := r.NATS

@@ -15,11 +15,11 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// executableAliases lists the names of the symlinks to pangea, which selects its command by the name it is invoked as.
+// executableAliases are the names of the symlinks to pangea, which selects its command by argv[0].
 var executableAliases = []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
 
-// installExecutable puts the running executable and its aliases into .pangea/bin, from where the stack's processes are
-// started. It does nothing unless the executable is pangea, because tests put their own build there.
+// installExecutable puts the running pangea executable and its aliases into .pangea/bin. In any other program, such as
+// a test, it does nothing.
 func (s *Stack) installExecutable() error {
 	if info, ok := debug.ReadBuildInfo(); !ok || path.Base(info.Path) != "pangea" {
 		return nil

@@ -32,7 +32,7 @@ func (s *Stack) reloadProcess(ctx context.Context, p processSpec, previous map[s
 }
 
 // sighupReloader returns a function that makes a process reload its configuration. The function sends SIGHUP, and then
-// polls the given HTTP status endpoint until the callback applied confirms the new configuration.
+// polls the process's status until isApplied returns true.
 func sighupReloader[Page any](s *Stack, part, address, path string, applied func(Page) bool) func(context.Context, map[string]string) error {
 	return func(ctx context.Context, _ map[string]string) error {
 		if err := process.Signal(s.pidFile(part), syscall.SIGHUP); err != nil {

@@ -10,8 +10,7 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
-// rootLocationFile returns the file that records the path and inode of the stack's folder at the last Up, to detect moves and
-// copies.
+// lastRootDirRecordFile returns the file in which Up records the stack's location, to detect later moves and copies.
 func (s *Stack) rootLocationFile() string { return s.statePath("run", "root") }
 
 func (s *Stack) recordRootLocation() error {
@@ -24,10 +23,10 @@ func (s *Stack) recordRootLocation() error {
 
 func inode(folder os.FileInfo) uint64 { return folder.Sys().(*syscall.Stat_t).Ino }
 
-// previousRootLocation returns the path and inode that the stack's folder had when Up last ran. The result there describes
-// whatever is at that path now, and is nil if nothing is.
+// previousRootLocation returns the path and inode that the stack's folder had when Up last ran. nowAtPath is nil if
+// that path no longer exists.
 func (s *Stack) previousRootLocation() (path string, there os.FileInfo, previous uint64) {
-	note, _ := os.ReadFile(s.rootLocationFile()) // older builds did not write this file
+	note, _ := os.ReadFile(s.rootLocationFile()) // ignore the error: older builds did not write this file
 	number, path, _ := strings.Cut(string(note), " ")
 	previous, _ = strconv.ParseUint(number, 10, 64)
 	there, _ = os.Stat(path)

@@ -46,9 +46,8 @@ func (s *Stack) SaveDisks(ctx context.Context, region string) error {
 	return errors.Join(os.RemoveAll(saved), os.Rename(next, saved))
 }
 
-// RestoreDisks restarts a region's Postgres on the copy made by SaveDisks, while the region keeps running. If machine is
-// true, it simulates a restore of the whole machine: it also restores the NATS stream and restarts the region. It does
-// not wait for readiness.
+// RestoreDisks restarts a running region's Postgres on the copy made by SaveDisks. With wholeMachine, it also restores
+// the NATS stream and restarts the region. It does not wait for readiness.
 func (s *Stack) RestoreDisks(ctx context.Context, region string, machine bool) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {

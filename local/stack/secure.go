@@ -100,14 +100,12 @@ type tlsSettings struct {
 	Insecure bool   `yaml:"insecure"`
 }
 
-// rejectsConnectionsFrom reports whether a process with these settings would refuse connections from a peer with the given settings.
-// That happens if the process requires TLS and the peer has none.
+// rejectsConnectionsFrom reports whether settings a require TLS while settings b have none.
 func (a tlsSettings) rejectsConnectionsFrom(b tlsSettings) bool {
 	return a.TrustDir != "" && !a.Insecure && b.TrustDir == ""
 }
 
-// withTLSSettings adds the topology's TLS settings to the settings whose change restarts a process. Without TLS it
-// returns the given settings unchanged.
+// withTLSSettings adds the topology's TLS settings, if any, to restartSettings.
 func withTLSSettings(fixed any, world *topology.Topology) any {
 	if world.TrustPath == "" {
 		return fixed

@@ -62,8 +62,7 @@ func routerSettings(r topology.Region, world topology.Topology) processSettings 
 	return processSettings{withTLSSettings(r.WithListenAddresses().Router, &world), topologyAsReloadableSetting(needed)}
 }
 
-// topologyAsReloadableSetting returns a settings map whose only entry is the topology in YAML. It suits processes that reload their
-// whole configuration at once.
+// topologyAsReloadableSetting encodes the whole topology as one setting, so that any change to it triggers a reload.
 func topologyAsReloadableSetting(world topology.Topology) map[string]string {
 	text, err := yaml.Marshal(world)
 	if err != nil {
@@ -75,7 +74,7 @@ func topologyAsReloadableSetting(world topology.Topology) map[string]string {
 // settingsChange describes how topology.yaml differs from the settings that a running process uses.
 type settingsChange struct {
 	needsRestart     bool
-	incompatibleTLS  bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
+	incompatibleTLS  bool              // TLS is being switched on or off, so a rolling restart is impossible
 	needsReload      bool              // the process can apply the change without a restart
 	previousSettings map[string]string // the reloadable settings before the change
 }
@@ -95,7 +94,7 @@ func (s *Stack) diffSettings(p processSpec) (c settingsChange, err error) {
 	fixed, reloadable, canReload := strings.Cut(string(then), settingsSeparator)
 	if same, _ := p.settings.restartOnlyYAML(); !canReload || fixed != same {
 		var previous tlsSettings
-		_ = yaml.Unmarshal([]byte(fixed), &previous) // ignore the error: settings that are not a YAML mapping do not configure TLS
+		_ = yaml.Unmarshal([]byte(fixed), &previous) // on error, previous stays zero, which means no TLS
 		now := tlsSettings{TrustDir: s.topo.TrustPath, Insecure: s.topo.Insecure}
 		return settingsChange{needsRestart: true, incompatibleTLS: strings.HasPrefix(p.name, "region-") && (previous.rejectsConnectionsFrom(now) || now.rejectsConnectionsFrom(previous))}, nil
 	}

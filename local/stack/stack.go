@@ -25,11 +25,10 @@ type Stack struct {
 	topo          *topology.Topology
 	startupStages [][]processSpec // groups of processes, in starting order
 
-	// PostgresTemplateDir is a data directory, created on first use, from which StartTemporaryStack copies its
-	// databases. UseTmpfsDisks makes StartTemporaryStack put each database on its own small tmpfs, which FillDisk can
-	// fill.
+	// PostgresTemplateDir caches a Postgres data directory that temporary stacks copy instead of running initdb.
 	PostgresTemplateDir string
-	UseTmpfsDisks       bool
+	// UseTmpfsDisks puts each database of a temporary stack on a small tmpfs, for disk-full tests.
+	UseTmpfsDisks bool
 	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
 	UseAllCPUs bool
 

@@ -42,14 +42,15 @@ func (s *Stack) regionWithLocalDatabase(region string) (topology.Region, error) 
 	return r, err
 }
 
-// overridePostgresSettings applies settings to a region's running Postgres; an empty string removes earlier overrides.
-// SIGHUP would kill a server that is still starting, so new overrides require the server to be ready.
+// overridePostgresSettings applies settings to a region's running Postgres. An empty string removes earlier overrides.
 func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region, settings string) error {
 	cluster := s.postgresCluster(r, postgres.Binaries{})
 	if settings == "" && !cluster.HasOverrides() {
 		return nil
 	}
-	if settings != "" { // check readiness only when adding overrides: removing them must also work while the server is paused
+	// The SIGHUP below would kill a server that is still starting. Removing overrides skips this check, so that it also
+	// works on a paused server.
+	if settings != "" {
 		if err := cluster.Ready(ctx); err != nil {
 			return err
 		}

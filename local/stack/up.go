@@ -81,11 +81,9 @@ func (s *Stack) startStage(ctx context.Context, row []processSpec, changes map[s
 	return g.Wait()
 }
 
-// prepareStartup returns the processes to start, and the settings changes of the running processes. It checks for port
-// conflicts, and then stops the processes that were removed from topology.yaml.
-//
-// Processes with changed settings are normally left for a rolling restart. They are stopped here if that is impossible,
-// because an address moves between processes or TLS is switched on or off.
+// prepareStartup works out which processes to start, restart or reload. It checks ports, and stops the processes that
+// were removed from topology.yaml. If a port conflict or a TLS change rules out a rolling restart, it also stops all
+// processes that need a restart.
 func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (parts []processSpec, changes map[string]settingsChange, err error) {
 	if err := s.installExecutable(); err != nil {
 		return nil, nil, err
@@ -145,8 +143,8 @@ func (s *Stack) Start(ctx context.Context, name string) error {
 	return s.startUnderLock(ctx, name, func(s *Stack, p processSpec) error { return s.ensureReady(ctx, p, discardProgress) })
 }
 
-// StartWithoutWaiting is like Start, but does not wait for readiness. It still waits for toxiproxy and for a new database, because
-// they need setup after starting: toxiproxy's links and the database's reporting role.
+// StartWithoutWaiting is like Start, but waits for readiness only if the process needs further setup. That applies to
+// toxiproxy and to a new database.
 func (s *Stack) StartWithoutWaiting(ctx context.Context, name string) error {
 	return s.startUnderLock(ctx, name, func(s *Stack, p processSpec) error {
 		if p.needsPostStart != nil && p.needsPostStart() {
@@ -205,7 +203,7 @@ func (s *Stack) ensureReady(ctx context.Context, p processSpec, report ProgressF
 func (s *Stack) ensureRunning(ctx context.Context, p processSpec, report ProgressFunc) error {
 	_, alive, err := process.Find(s.pidFile(p.name))
 	switch {
-	case s.Paused(p.name): // resume only a paused process, or this would also wake a Postgres backend suspended by StallCommits
+	case s.Paused(p.name): // an unconditional Resume would also end an injected commit stall
 		err = process.Resume(ctx, s.pidFile(p.name))
 	case err == nil && !alive:
 		err = s.spawnProcess(ctx, p, func(text string) { report(p.name, text) })

@@ -15,8 +15,7 @@ const (
 	pollInterval       = 100 * time.Millisecond
 	firstProgressDelay = 2 * time.Second
 	progressInterval   = 5 * time.Second
-	// logIdleThreshold is how long a region's replication log must stay unchanged before its clients are assumed to have
-	// stopped writing.
+	// logIdleThreshold is how long a replication log must stop growing before its region counts as idle.
 	logIdleThreshold = 3 * time.Second
 	// statusTimeout is how long a region may take to respond before it counts as unreachable.
 	statusTimeout = 5 * time.Second
@@ -47,8 +46,8 @@ func (v *verifier) waitForEqualVectors(ctx context.Context) error {
 	return nil
 }
 
-// pollVectors fetches the version vector of every region. heads is their element-wise maximum. missing describes the
-// regions that are unreachable or behind, and is empty if all vectors are equal.
+// pollVectors fetches the version vector of every region, and returns their element-wise maximum. lagDescription names
+// the regions that are unreachable or behind. It is empty if all vectors are equal.
 func (v *verifier) pollVectors(ctx context.Context) (heads crdt.Vector, missing string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()

@@ -21,9 +21,8 @@ import (
 // ErrDiverged means that regions with equal version vectors hold different data, which violates convergence (I7).
 var ErrDiverged = errors.New("the regions have diverged")
 
-// Compare waits until all regions have equal version vectors, and then compares digests of their data. The map regions
-// holds each region's base URL by name. The report lists the keys that differ. An error means that the comparison could
-// not be completed. Progress messages go to out.
+// Compare waits until all regions have equal version vectors, and then reports the keys whose data differs. An error
+// means that the comparison could not be completed. Progress messages go to out.
 func Compare(ctx context.Context, tool trust.CLIAccess, regions map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
@@ -67,7 +66,7 @@ func (v *verifier) fetchConvergedDigests(ctx context.Context) ([]region.Digest, 
 			return nil, err
 		}
 		digests, err := v.fetchDigests(ctx, "/digest")
-		if errors.Is(err, request.NotReady) { // retry: a region detected a database restore while computing its digest
+		if errors.Is(err, request.NotReady) { // a region is temporarily not ready, for example after a database restore: retry
 			continue
 		}
 		if err != nil {

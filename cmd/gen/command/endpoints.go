@@ -45,9 +45,8 @@ func endpointsFromFlags(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	return list, nil
 }
 
-// loadCredentials returns the TLS configuration and bearer token for an https target. If the token comes from the
-// credentials directory named in topology.yaml, only that directory's CA is trusted, so the token cannot leak to other
-// servers.
+// loadCredentials returns the TLS configuration and bearer token for an https target. To prevent leaks, a token from
+// the deployment's credentials directory is sent only to servers certified by that deployment's CA.
 func loadCredentials(cmd *cli.Command) (*trust.CLIAccess, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenEnvVar))
 	if top, err := program.LoadTopology(cmd); file == "" && err == nil && top.TrustPath != "" {

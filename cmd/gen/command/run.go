@@ -144,9 +144,8 @@ func runLoad(ctx context.Context, load *gen.Load, folder string) (*gen.Result, e
 	return load.RunAndRecord(ctx, folder)
 }
 
-// limitCPUUse tunes the Go runtime to leave more CPU to the system under test. With GOMAXPROCS=1 an operation costs a
-// quarter less, because threads do not wake each other. A higher GOGC avoids constant collections of the small heap,
-// each of which scans every sender's stack. Values set in the environment take precedence.
+// limitCPUUse leaves more CPU to the system under test. GOMAXPROCS=1 avoids thread wakeups, which saves about 25 %. A
+// higher GOGC makes garbage collections rarer. Values set in the environment take precedence.
 func limitCPUUse() {
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1)

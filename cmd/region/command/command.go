@@ -94,8 +94,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	return runNode(ctx, n)
 }
 
-// leadershipTransferTimeout bounds how long a stopping region waits for other regions to take over as leader for its handles
-// (unique names).
+// leadershipTransferTimeout bounds how long a stopping region waits for its peers to take over its leader roles.
 const leadershipTransferTimeout = 2 * time.Second
 
 func runNode(ctx context.Context, n *node.Node) error {

@@ -52,8 +52,8 @@ func writeTLSMarker(world *topology.Topology, data string) error {
 	return os.WriteFile(filepath.Join(data, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
-// anyRegionHasRun reports whether this region or any peer has run before. An existing stream directory or a responding peer
-// proves that. Otherwise it checks whether the database is initialized, and waits for the database if necessary.
+// isExistingDeployment reports whether this region or any peer has run before. It looks for a stream directory, then
+// for a responding peer, then for an initialized database. It may block until the database is up.
 func anyRegionHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil

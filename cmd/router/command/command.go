@@ -100,7 +100,7 @@ func listen(region topology.Region, file string) (net.Listener, error) {
 	return ln, nil
 }
 
-// runConcurrently runs the actors concurrently and waits for them. The first error cancels the others, and is returned.
+// runConcurrently runs the tasks concurrently and waits for them. The first error cancels the others, and is returned.
 func runConcurrently(ctx context.Context, actors ...func(context.Context) error) error {
 	g, running := errgroup.WithContext(ctx)
 	for _, actor := range actors {

@@ -18,7 +18,7 @@ func linkStatusFetcher(top *topology.Topology) func(context.Context) ([]console.
 		return nil
 	}
 	network := links.Open(top)
-	var asking singleflight.Group // toxiproxy's requests cannot be canceled, so keep abandoned ones from piling up
+	var asking singleflight.Group // one request at a time: requests to a hung toxiproxy cannot be canceled and would pile up
 	return func(ctx context.Context) ([]console.ProxyLink, error) {
 		results := asking.DoChan("", func() (any, error) { return network.Status(context.WithoutCancel(ctx)) })
 		select {
