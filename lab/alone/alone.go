@@ -89,8 +89,7 @@ func validateTopology(world *topology.Topology) error {
 // regionUnderTest returns the region that is measured. All other regions are replaced by fake peers.
 func regionUnderTest(world *topology.Topology) topology.Region { return world.Regions[0] }
 
-// planSteps returns the periods of load to run, in order: one for each round, rate and route. An extra first step warms
-// up caches and connection pools.
+// planLoadSteps returns a warm-up step, followed by one load step for each round, rate and route.
 func planSteps(l *experiment.Lab) []*loadStep {
 	rates := l.FloatSlice("rates")
 	steps := []*loadStep{{Rate: rates[len(rates)-1], ViaRouter: true, Duration: min(5*time.Second, l.Duration("step"))}}

@@ -43,9 +43,8 @@ func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (late []time.Du
 	return late, nil
 }
 
-// restampAndAppend rewrites the recorded entry e as if the peer had just committed it, and makes it the last entry of the peer's
-// log. With its original timestamps and dependencies, the entry would be concurrent with all writes of the region under
-// test. Every write to a shared key would then store a conflict row.
+// restampAndAppend gives the recorded entry e current timestamps and dependencies, and appends it to the fake peer's
+// log. With the old ones, e would appear concurrent with every new write and cause false conflicts.
 func (p *fakePeer) restampAndAppend(e *region.Entry, shift time.Duration) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -104,8 +103,7 @@ func (p *fakePeer) receiveEntry(e *region.Entry) {
 	}
 }
 
-// receiveReport copies the round, probe number and send time of the region's status report r into this peer's next
-// report. The echo shows the region that its report has arrived.
+// receiveReport acknowledges the region's status report r by echoing it in the fake peer's next report.
 func (p *fakePeer) receiveReport(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

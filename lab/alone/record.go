@@ -34,8 +34,7 @@ func (s *loadStep) readP99() float64  { return 1000 * s.LoadReport.Reads.P99.Sec
 func (s *loadStep) writeP50() float64 { return 1000 * s.LoadReport.Writes.P50.Seconds() }
 func (s *loadStep) writeP99() float64 { return 1000 * s.LoadReport.Writes.P99.Seconds() }
 
-// buildRecord returns the experiment's result record for the measured steps. The argument trouble says why the region
-// did not treat the fake peers as healthy at the end; it is empty if the region did.
+// buildRecord returns the experiment's results. fakePeerProblem is empty if the region saw the fake peers as healthy.
 func buildRecord(world *topology.Topology, steps []*loadStep, trouble string) *report.Record {
 	name, cases := regionUnderTest(world).Name, groupByRateAndRoute(steps)
 	r := &report.Record{
@@ -61,7 +60,7 @@ func buildRecord(world *topology.Topology, steps []*loadStep, trouble string) *r
 	return r
 }
 
-// assertLoadHandled asserts that the region handled the full nominal load, and handled it on time.
+// assertRegionKeptUp asserts that the region processed the whole offered load on time.
 func assertLoadHandled(r *report.Record, steps []*loadStep) {
 	var failed, all uint64
 	var late time.Duration

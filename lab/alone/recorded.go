@@ -61,8 +61,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*loadStep)
 	return nil
 }
 
-// readLog returns the log entries in a region's stream that follow the version vector read. It advances that vector
-// past them.
+// readLog returns the entries of a region's log that come after cursor, and advances cursor past them.
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()

@@ -47,8 +47,7 @@ type regionMetrics struct {
 	VisibilityLagP99Seconds float64 `json:"visible_p99_seconds"` // p99 seconds from a fake peer's commit until the region applied it, including link latency
 }
 
-// runLoadGenerator runs the load generator against addresses. Each address gets the step's write rate divided by the number of
-// regions. The argument reads is the percentage of reads. All calls use the same keys.
+// runLoadGenerator sends one region's share of the step's load to each address. All calls use the same keys.
 func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, seed uint64, reads int, addresses ...string) (*gen.Result, error) {
 	writes := s.Rate * float64(len(addresses)) / float64(len(w.Topology.Regions))
 	flags := []string{

@@ -12,8 +12,8 @@ import (
 // segments.
 const writesPerSegment, maxSegments = 10_000, 120
 
-// preallocateWAL preallocates WAL segments, as if the region's database had run for half an hour. Until its first
-// checkpoint finishes, a new database creates each segment during a commit, which then takes 15 to 20 ms.
+// preallocateWAL creates WAL segments before the measurement. A new database would otherwise create them during
+// commits, which would then take 15 to 20 ms.
 func preallocateWAL(ctx context.Context, w *experiment.World, steps []*loadStep) error {
 	db, err := w.Databases.OpenDatabase(regionUnderTest(w.Topology).Name)
 	if err != nil {

@@ -88,9 +88,8 @@ func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 	return fault, err
 }
 
-// runUnderLoad injects and heals the fault while sending loads. The optional callback meanwhile runs while the region
-// is down. The outage's number i is part of the random seed, so that each outage sends different operations to the same
-// keys.
+// runUnderLoad injects and heals the fault while sending loads. It calls duringOutage, if not nil, while the region is
+// down. The outage number i varies the loads' random seed.
 func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
@@ -145,8 +144,8 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 	return err
 }
 
-// longestResponseGap returns the longest time without a successful response during the outage's load, and the highest latency
-// of a successful operation. It considers only the operations that match selects.
+// longestResponseGap returns the longest time without a successful response, and the highest latency of a success. Only
+// operations for which match returns true count.
 func (a *Outage) longestResponseGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
 	begun, end := int64(a.LoadStart.Sub(h.StartedAt)), int64(a.LoadEnd.Sub(h.StartedAt))
 	responses := []int64{begun, end}

@@ -26,8 +26,7 @@ type logEntry struct {
 	payload []byte
 }
 
-// EntryComparison is the result of comparing the regions' logs after an outage with the entries that the surviving
-// regions had stored during it.
+// EntryComparison counts the replicated log entries that an outage lost or changed.
 type EntryComparison struct {
 	Missing  uint64 `json:"missing"`  // entries that were stored during the outage, but that some region has not applied afterwards
 	Compared int    `json:"compared"` // entries that were still retained and could be compared
@@ -63,8 +62,8 @@ func readSurvivorState(w *experiment.World, lost string) (s survivorState, err e
 	return s, nil
 }
 
-// compareWithRegions checks that each of regions has applied every log entry that the surviving regions had stored. It also
-// compares the bytes of the saved entries with each region's copy, if the region still retains one.
+// compareWithRegions checks that the given regions have applied all log entries that survived the outage. It also
+// compares the bytes of the saved entries with any copies that those regions retain.
 func (s survivorState) compareWithRegions(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
 		applied, err := w.AppliedVector(name)

@@ -69,15 +69,15 @@ func Failback() experiment.Experiment {
 type FailbackResult struct {
 	Outage
 	ReadinessGuardOn   bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
-	EntriesBeforeKill  uint64                  `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
+	EntriesBeforeKill  uint64                  `json:"taken_entries"` // log entries that the region had replicated before it was killed
 	WritesDuringOutage measure.LatencyRow      `json:"changes"`       // writes in the other regions during the outage
 	BacklogEntries     uint64                  `json:"lacked_entries"`
-	CatchUpTime        time.Duration           `json:"drained_ns"` // time from the restart until the victim had applied its backlog
+	CatchUpTime        time.Duration           `json:"drained_ns"` // time from the region's restart until it had applied its backlog
 	BacklogOverTime    []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
 	Reads              RecoveryReadStats       `json:"reads"`
 	HistoryCheck       *experiment.CheckResult `json:"told"`
 
-	catchUpTarget crdt.Vector // vector that the other regions had applied when the victim restarted
+	catchUpTarget crdt.Vector // version vector that the peers had applied when the killed region restarted
 }
 
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
@@ -111,8 +111,7 @@ func overwriteLoadConfig(w *experiment.World, seed uint64, n int, within time.Du
 	return load
 }
 
-// runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
-// recovers.
+// runOutage kills a region, overwrites keys in its peers, and reads those keys from the region while it recovers.
 func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording) error {
 	before, err := w.AppliedVector(victimRegion)
 	if err != nil {
@@ -148,8 +147,8 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, rec
 // The timeout and polling interval of trackCatchUp.
 const catchUpTimeout, pollInterval = 2 * time.Minute, 20 * time.Millisecond
 
-// trackCatchUp samples the restarted region's backlog until it has applied f.catchUpTarget. The argument had is the
-// version vector that the other regions had applied when the region was killed.
+// trackCatchUp samples the restarted region's backlog until the region has caught up. appliedAtKill is its peers'
+// version vector at the time of the kill.
 func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
 	f.BacklogEntries = had.Missing(f.catchUpTarget)
@@ -158,7 +157,7 @@ func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, 
 		if err != nil {
 			return false, nil
 		}
-		now.Join(had) // the region reports an empty vector until it has opened its database
+		now.Join(had) // a starting region reports an empty vector, which would overstate its backlog
 		missing := now.Missing(f.catchUpTarget)
 		f.CatchUpTime = time.Since(begun)
 		f.BacklogOverTime = append(f.BacklogOverTime, trend.Point{AtSeconds: f.CatchUpTime.Seconds(), Value: float64(missing)})

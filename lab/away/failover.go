@@ -119,8 +119,8 @@ func (f *FailoverResult) analyseHistory(h *history.History) {
 // routerFailbackTimeout limits the wait for the router to fail back after the previous round.
 const routerFailbackTimeout = 30 * time.Second
 
-// awaitRoutedToVictim waits until the victim's router uses the configured policy and routes to the victim. Killing a
-// region without clients would measure nothing.
+// awaitRouterFailback waits until the nearest router uses the configured policy and sends traffic to victimRegion.
+// Killing a region without traffic would measure nothing.
 func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
 	r, err := t.Region(victimRegion)
 	if err != nil {

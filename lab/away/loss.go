@@ -107,7 +107,7 @@ type LossResult struct {
 // LossRound holds the results of one outage in the loss experiment.
 type LossRound struct {
 	Outage
-	ConvergenceTime    time.Duration   `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
+	ConvergenceTime    time.Duration   `json:"whole_ns"`   // time from healing until the load had ended and all regions were equal
 	StateDifference    string          `json:"difference"` // how the regions differ after the round; empty if they are equal
 	LogComparison      EntryComparison `json:"entries"`
 	SelfTestComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
@@ -166,7 +166,7 @@ func (r *LossRound) run(ctx context.Context, w *experiment.World, recording expe
 	defer cancel()
 	var had survivorState
 	err := r.runUnderLoad(ctx, w, recording, i, func() (err error) {
-		if had, err = readSurvivorState(w, r.Region); err == nil { // the self-test runs now, because peers retain all of a region's log while that region is down
+		if had, err = readSurvivorState(w, r.Region); err == nil { // test the comparison on corrupted entries now, while the peers still retain the failed region's whole log
 			r.SelfTestComparison, err = had.corruptedCopy().compareWithRegions(w, w.Topology.Peers(r.Region))
 		}
 		return err

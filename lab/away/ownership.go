@@ -149,8 +149,7 @@ func (f *OwnershipResult) addAssertions(of report.AssertionGroup) {
 	of.AssertConverged(f.HistoryCheck.StateDifference)
 }
 
-// summarise summarises LongestResponseGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds
-// if fault is empty.
+// summarise returns statistics, in seconds, of the rounds with the given fault. An empty fault selects all rounds.
 func (f *OwnershipResult) summarise(fault string) (silent, waited trend.Summary) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o OwnershipRound) bool { return fault != "" && o.Fault != fault })
 	return trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.LongestResponseGap.Seconds() }), trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.MaxLatency.Seconds() })

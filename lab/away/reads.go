@@ -30,10 +30,10 @@ type ReadCounts struct {
 	NoResponse      int `json:"unanswered"`         // reads to which no region responded
 }
 
-// Names of the two endpoints from which the victim is read: its own address and its nearest router.
+// Names of the two endpoints for reading from the recovering region: its own address and its nearest router.
 const directEndpoint, routerEndpoint = victimRegion + " itself", "the router near " + victimRegion
 
-// readOnlyLoadConfig returns a load that reads the updated keys from the victim, both directly and through its router.
+// readOnlyLoadConfig returns a load that reads from the recovering region, both directly and through its router.
 func readOnlyLoadConfig(w *experiment.World) gen.Config {
 	load := overwriteLoadConfig(w, 3, 800, time.Second)
 	load.Workload.ReadPercent, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
@@ -85,9 +85,9 @@ func (f *FailbackResult) countReads(h *history.History) (RecoveryReadStats, erro
 
 func (r RecoveryReadStats) staleCount() int { return r.DuringCatchUp.Stale + r.AfterCatchUp.Stale }
 
-// matchGuardSetting reports whether the reads show the effect of the readiness guard, which makes a region refuse reads until
-// it has caught up. With the guard, reads must have arrived during the catch-up, and none may be stale. Without the
-// guard, some read must be stale.
+// consistentWithReadinessGuard checks the effect of the guard that makes a region refuse reads until it has caught up.
+// With the guard on, reads must have arrived during the catch-up and none may be stale. With it off, some must be
+// stale.
 func (r RecoveryReadStats) matchGuardSetting(guard bool) bool {
 	if !guard {
 		return r.staleCount() > 0

@@ -24,7 +24,7 @@ type WriteKind struct {
 // Values of X-Ack: the write must be stored by the accepting region only, or by a peer as well.
 const ackLocal, ackPeer = "local", "peer"
 
-// MarshalText writes the kind as "tags local".
+// MarshalText encodes the data class and the acknowledgement level, for example "counter peer".
 func (k WriteKind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
 
 func writeKindOf(r *history.Record) WriteKind {
@@ -63,8 +63,8 @@ func (a AckedWriteStats) String() string {
 
 func (a AckedWriteStats) oldestLostMillis() float64 { return 1000 * a.OldestLostAge.Seconds() }
 
-// countAcks counts the acknowledged and the lost writes of each failed region. It also counts the combinations of
-// round, region and data class that had no peer-acknowledged write to check.
+// countAckedAndLostWrites counts the writes that each failed region acknowledged and lost. It also counts gaps in test
+// coverage: every round should have a peer-acknowledged write for each region and data class.
 func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	type kept struct {
 		round  int
@@ -88,8 +88,8 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	f.UncoveredCaseCount = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
-// addAcks returns the index of the round in which the write r completed. If that round's failed region acknowledged the
-// write before the fault, addAcks also adds the counts in the argument a to the totals.
+// addToRoundStats counts the write r in the round in which it completed, and returns that round's index. A write is
+// counted only if the round's failed region acknowledged it before the fault.
 func (f *LossResult) addAcks(h *history.History, r *history.Record, a AckedWriteStats) (round int) {
 	at := h.StartedAt.Add(time.Duration(r.EndNanos))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {

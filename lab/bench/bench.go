@@ -155,7 +155,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		if err := r.measureAllRounds(ctx, w); err != nil {
 			return err
 		}
-		return w.VerifyConverged(ctx) // compare the regions only now that the lag probes have stopped writing
+		return w.VerifyConverged(ctx) // the lag probes write too, so the regions can converge only after the probes have stopped
 	})
 	if len(r.Runs) == 0 {
 		return err

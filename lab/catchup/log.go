@@ -36,8 +36,7 @@ func (l *logMonitor) close() {
 	}
 }
 
-// positionIn returns how much of the monitored log the given region has applied. An origin starts a new log in each
-// epoch (us, us.2 and so on), so the result is the sum over those logs.
+// appliedPositionIn returns how much of the monitored log region has applied, summed over all epochs of the log.
 func (l *logMonitor) positionIn(ctx context.Context, region string) (r logPosition, err error) {
 	const reached = `SELECT coalesce(sum(applied), 0), coalesce(sum(writes), 0) FROM vector WHERE split_part(origin, '.', 1) = $1`
 	if err := l.databases[region].QueryRowContext(ctx, reached, l.origin).Scan(&r.entries, &r.events); err != nil {

@@ -17,8 +17,7 @@ const (
 	pollInterval = 100 * time.Millisecond
 	// quietPeriod is how long a log must stop growing to count as quiescent.
 	quietPeriod = time.Second
-	// waitTimeout limits the wait for the log to stop growing, and the wait for the catch-up. If the load lasted longer
-	// than waitTimeout, the catch-up may take as long as the load.
+	// waitTimeout limits each wait for replication. The catch-up may take longer if the load lasted longer.
 	waitTimeout = 2 * time.Minute
 )
 

@@ -54,7 +54,7 @@ func validateLogAge(age time.Duration) error {
 	return nil
 }
 
-// validateLogLoadDuration rejects a load so long that a world with the default log_age would start to delete entries.
+// validateLoadDuration rejects a load so long that log entries would outlive the default retention time.
 func validateLogLoadDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
@@ -70,7 +70,7 @@ type erasureResults struct {
 	Rounds                    []*erasureRound         `json:"rounds"`
 	UnerasedMarkersByLocation map[string]int          `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
 	ErasedDataFound           []string                `json:"left"`      // traces of erased people found by the final search
-	ExpectedRecordCount       int                     `json:"sought"`    // number of records and handles of people who were not erased that the final search must find
+	ExpectedRecordCount       int                     `json:"sought"`    // number of records that must survive because their owners were not erased
 	MissingRecords            []string                `json:"missing"`   // expected records and handles that were not found
 	ConflictsBeforeAndAfter   [2]int                  `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
 	HistoryCheck              *experiment.CheckResult `json:"told"`

@@ -22,7 +22,7 @@ type logUsage struct {
 	Responses load.ResponseStats   `json:"answers"`
 	Samples   []logSizeSample      `json:"samples"`
 	AfterLoad logSizeSample        `json:"loaded"` // sample taken once all regions had applied the load
-	AfterIdle *idleRetentionResult `json:"quiet"`  // what remained after idling for the log retention time; nil if that time is too long to wait for
+	AfterIdle *idleRetentionResult `json:"quiet"`  // log contents after an idle retention period; nil if not measured
 }
 
 // logSizeSample is the size of the logs at one time. Each value is the maximum over all regions.
@@ -34,8 +34,7 @@ type logSizeSample struct {
 	OldestEntrySeconds float64 `json:"oldest"` // age of the oldest entry, in seconds
 }
 
-// idleRetentionResult records what the logs still hold of the last writes after the cluster has been idle for the log retention
-// time (log_age).
+// logsAfterIdleResult records what data the logs still hold after a whole retention period without writes.
 type idleRetentionResult struct {
 	MarkerCountsBefore map[string]int `json:"before"` // markers (unique test strings) found in each storage location right after the writes
 	MarkerCountsAfter  map[string]int `json:"after"`  // markers found in each storage location once the log retention time has passed

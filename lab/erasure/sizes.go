@@ -8,8 +8,7 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// addLogSizeResults adds the measured log sizes to the result record r. The argument long was measured with the default log
-// retention time, and short with the time from the flag -age.
+// addLogSizeResults adds to r the log sizes that were measured with a long and a short retention time.
 func addLogSizeResults(r *report.Record, steady load.Load, long, short *logUsage) {
 	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
 		steady.DescribeRate(), steady.Duration, long.MaxLogAge, short.MaxLogAge)

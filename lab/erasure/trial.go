@@ -50,21 +50,21 @@ type erasureRound struct {
 	Name                       string          `json:"name"`
 	MarkerCountsBefore         map[string]int  `json:"before"`   // markers (unique test strings) found in each storage location before the erasure
 	MarkerCountsAfter          map[string]int  `json:"after"`    // markers still found in each storage location when each erasure finished
-	ExpectedRecordCount        int             `json:"sought"`   // number of records and handles that the search before the erasure must find, over all regions
+	ExpectedRecordCount        int             `json:"sought"`   // number of records that must exist before the erasure, summed over all regions
 	MissingRecords             []string        `json:"unfound"`  // expected records and handles that the search did not find
 	ErasedDataFound            []string        `json:"left"`     // descriptions of the data that was still found after its erasure had finished
 	WritesAfterErasure         int             `json:"late"`     // writes that the partitioned region accepted after the erasure requests
 	ErasuresBlockedByPartition int             `json:"held"`     // erasures that waited for the partitioned region
 	FaultDuration              time.Duration   `json:"fault_ns"` // time from the first request until all faults were healed
-	TimeToRecordsDeleted       []time.Duration `json:"aging_ns"` // time from each request until all regions had deleted the records (the stage "aging")
+	TimeToRecordsDeleted       []time.Duration `json:"aging_ns"` // time from each erasure request until all regions had deleted the records
 	TimeToDone                 []time.Duration `json:"done_ns"`
 
 	persons  []int
 	erasures []*people.Erasure
 }
 
-// erase erases the people of round r by calling order, and searches for their data before and after. It first writes
-// their data again, so that the logs and the stored idempotent responses also hold a copy to erase.
+// erase calls requestErasures for the persons of round r, and searches for their data before and after. It first
+// rewrites their data, so that short-lived copies, such as log entries, exist too.
 func (t *experimentRun) erase(ctx context.Context, r *erasureRound, order func(context.Context, *erasureRound) error) error {
 	t.Logf("erasing %d people %s", len(r.persons), r.Name)
 	regions := clientsOf(t.World, t.Topology.RegionNames()...)
@@ -135,9 +135,8 @@ func (t *experimentRun) finalSearch(ctx context.Context) error {
 	return nil
 }
 
-// countConflictMarkers counts the marker strings in the regions' conflict tables that belong to people who were not
-// erased. It skips the restored region, because a region drops all its stored conflicts when it is restored to a point
-// before a finished erasure.
+// countConflictMarkers counts the stored write conflicts of persons who were not erased. It skips the restored region,
+// because restoring a backup from before an erasure discards all stored conflicts.
 func (t *experimentRun) countConflictMarkers(traces people.FoundMarkers) int {
 	traces = traces.ForPersons(t.personsNotErased)
 	delete(traces, restoredRegion)

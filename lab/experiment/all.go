@@ -130,8 +130,7 @@ func (t Suite) ledgerCommand() *cli.Command {
 	}
 }
 
-// writeLedgerPage generates ledger.md, the summary page of all experiment results in the directory records. It writes the
-// page to the parent of that directory.
+// writeSummaryPage summarises the results in recordsDir as ledger.md in the parent directory.
 func (t Suite) writeLedgerPage(records string, out io.Writer) error {
 	wanted, err := t.selectByName(nil)
 	if err != nil {

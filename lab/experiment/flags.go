@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// AtLeast returns a flag validator that rejects values below least.
+// AtLeast returns a flag validator that rejects values below minimum.
 func AtLeast[T cmp.Ordered](least T) func(T) error {
 	return func(value T) error {
 		if !(value >= least) { // the negated comparison also rejects NaN

@@ -15,9 +15,8 @@ import (
 // gets a new connection for each waiting operation, and spends seconds accepting them.
 const maxInFlight = "600"
 
-// RunGenerator runs the load generator (`gen run`) with flags against the experiment's temporary cluster. The generator
-// is a separate process, so that its CPU time can be measured separately. The callback started receives its pid and
-// whether its priority was raised.
+// RunGenerator runs the load generator against the experiment's cluster, and calls onStart once it has started. The
+// generator gets its own process so that its CPU time can be measured.
 func (w *World) RunGenerator(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
 	out, err := os.MkdirTemp("", "pangea-gen-")
 	if err != nil {

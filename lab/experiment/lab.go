@@ -34,8 +34,8 @@ type Lab struct {
 	commandLine string // command line that repeats this run
 }
 
-// newLab returns a Lab for the command c. It collects the metadata that saved results require, such as the Git commit,
-// up front, so that a long run cannot fail at its end because some are missing.
+// newLab returns a Lab for the command c. It collects required metadata, such as the Git commit, now, so that missing
+// metadata fails the run early.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	l := &Lab{Command: c, stack: s, jsonOut: c.Root().Writer, startedAt: time.Now(), machine: gen.ThisMachine()}
 	c.Root().Writer = program.ProgressWriter(c)
@@ -105,7 +105,7 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 	if r.Network.RTT == nil { // the experiment did not override the latencies
 		r.Network = report.NetworkOf(l.BaseTopology())
 	}
-	l.startedAt = time.Now() // an experiment may save several result records, and the next one starts now
+	l.startedAt = time.Now() // restart the timer for the experiment's next result record
 	if err := r.Write(outputDir(l.Command)); err != nil {
 		return err
 	}
@@ -142,7 +142,7 @@ func explicitFlags(c *cli.Command, except ...string) (flags []string) {
 // outputDir returns the directory in which the command c saves its results.
 func outputDir(c *cli.Command) string {
 	dir := c.String("out")
-	_, err := os.Stat(resolvePath(c, resultsDir)) // this directory exists only in a checkout
+	_, err := os.Stat(resolvePath(c, resultsDir)) // the results directory is missing outside a source checkout
 	if (c.Bool("short") || c.Bool("running") || err != nil) && !c.IsSet("out") {
 		dir = scratchResultsDir
 	}

@@ -27,7 +27,7 @@ func (w *World) ChangeTopology(ctx context.Context, change func(root string) err
 	if err != nil {
 		return err
 	}
-	now.PostgresTemplateDir = w.stack.PostgresTemplateDir // copy new databases from a template: in production, initialising one would not load the other regions' machines
+	now.PostgresTemplateDir = w.stack.PostgresTemplateDir // copy new databases from a template, so that initdb does not take CPU from the measured regions
 	if _, err := now.Up(ctx, func(string, string) {}); err != nil {
 		return fmt.Errorf("follow the changed topology.yaml: %w", err)
 	}

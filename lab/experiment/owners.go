@@ -13,8 +13,8 @@ import (
 // must first be healthy for 30 s.
 const ownershipTimeout = 2 * time.Minute
 
-// AwaitHandleOwners waits until all regions agree that each region in homes owns the handles (unique names) that
-// topology.yaml assigns to it. After a fault, another region may still own them.
+// AwaitHandleOwners waits until each of homeRegions again owns its configured share of the handles (unique names).
+// Ownership may have failed over to another region during a fault.
 func (w *World) AwaitHandleOwners(ctx context.Context, homes ...string) error {
 	var reason error
 	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
@@ -30,8 +30,8 @@ func (w *World) AwaitHandleOwners(ctx context.Context, homes ...string) error {
 	return nil
 }
 
-// checkHandleOwners returns an error if any region refuses writes to handles (unique names). It also fails if the handles
-// assigned to a region in homes are still failed over to another region.
+// checkHandleOwners returns an error if a region refuses writes to handles (unique names), or if ownership has not
+// failed back to all homeRegions.
 func (w *World) checkHandleOwners(homes []string) error {
 	for _, name := range w.Topology.RegionNames() {
 		var world region.WorldStatus

@@ -23,15 +23,14 @@ func startWithPriority(cmd *exec.Cmd) (bool, error) {
 	return RaisePriority(cmd.Process.Pid), nil
 }
 
-// RaisePriority raises the scheduling priority of the session leader pid and of its current descendants. It sets the
-// nice value of their autogroups, because Linux schedules each session as a group and each Postgres backend has its own
-// session. It reports whether it succeeded, which requires root and autogroup support.
+// RaisePriority raises the scheduling priority of the session leader pid and its descendants, and reports whether it
+// succeeded. It requires root. It renices autogroups rather than processes, because Linux divides CPU time by session.
 func RaisePriority(pid int) bool {
 	const priority = "-15"
 	if enabled, _ := os.ReadFile("/proc/sys/kernel/sched_autogroup_enabled"); pid <= 1 || string(enabled) != "1\n" {
 		return false
 	}
-	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid
+	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid fits in 32 bits
 	for _, child := range children {
 		RaisePriority(int(child.Pid)) // ignore failure: the child may have exited
 	}

@@ -21,8 +21,8 @@ import (
 // HistoryRecording records the requests and responses of a world's clients as a history.
 type HistoryRecording struct{ *gen.Recording }
 
-// NewLoadConfig returns the configuration of the standard workload, which goes to all routers at the rate from the flag
-// -rate. The argument name becomes the key prefix, and must be unique among the workloads on this cluster.
+// NewLoadConfig returns the standard workload, which is sent to all routers at the rate from the flag -rate. keyPrefix
+// must be unique among the workloads on this cluster.
 func (w *World) NewLoadConfig(name, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
@@ -170,7 +170,7 @@ func (j *CheckResult) AssertNoViolations(of report.AssertionGroup) {
 	of.Assert(j.NumViolations() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
 }
 
-// PropertiesTable returns an empty table for CheckResult.AddPropertyRows. column is the heading of its first column.
+// NewConsistencyTable returns an empty table for the results of consistency checks.
 func PropertiesTable(column string) report.Table {
 	return report.Table{
 		Caption: "The history of all operations, checked against the final state of the regions. Clients send no version vector, so session guarantees are checked per responding region.",

@@ -28,8 +28,8 @@ type World struct {
 	Processes          running.Processes         // the world's processes, for fault injection and measurement
 	Regions            map[string]*client.Client // direct client for each region, bypassing routers and simulated links
 	Databases          Databases                 // direct database access; nil with the flag -running, which must not touch the user's databases
-	RegionsLosingDisks map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them from the regions' write counts
-	ExtraExpirySkew    time.Duration             // how far faults may shift the time at which records expire, in addition to audit.UsualClockSkew
+	RegionsLosingDisks map[string]bool           // regions whose disks a fault destroys; if nil, the history checker infers them
+	ExtraExpirySkew    time.Duration             // extra tolerance for record expiry times, to allow for injected faults
 	HasOtherWriters    bool                      // whether clients outside the recorded history also write or erase
 	HistoryDir         string                    // directory for the recorded history; temporary if empty
 }

@@ -26,8 +26,8 @@ func (r rampTrials) maxRateBeforeLag(link string) (rate float64, grew bool) {
 	return rate, false
 }
 
-// lagGrew reports whether the replication lag of link grew during the trial step. A statistically significant slope
-// alone is not enough: a round tests 72 series, so two or three flat ones appear to rise by chance.
+// lagGrew reports whether the link's replication lag grew during the given trial. A rise must be large as well as
+// statistically significant, because among many trials some appear significant by chance.
 func (r rampTrials) lagGrew(step *load.Trial, link string) bool {
 	base, ok := findLink(r[0], link)
 	l, known := findLink(step, link)
@@ -47,8 +47,8 @@ func findLink(step *load.Trial, link string) (load.LinkStats, bool) {
 	return step.Links[i], true
 }
 
-// lowestKneeRate returns the highest write rate that every link sustained in every round before its lag grew (the knee),
-// and whether any lag grew. If none grew, it returns the highest rate that every round achieved.
+// maxRateSustainedByAllLinks returns the highest write rate that all links sustained in all rounds without growing lag.
+// It also reports whether lag grew at any rate.
 func lowestKneeRate(rounds []rampTrials) (rate float64, any bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {

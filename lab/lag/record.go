@@ -121,8 +121,7 @@ func visibilityLagGetter(link string, quantile func(load.LinkStats) time.Duratio
 	})
 }
 
-// linkMetricGetter returns a function that extracts one value from a trial, by calling figure on the named link's statistics.
-// That function returns NaN if the trial lacks the link.
+// linkMetricGetter returns a function that reads the link's metric from a trial, or NaN if the trial lacks the link.
 func linkMetricGetter(link string, figure func(load.LinkStats) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := findLink(step, link); ok {

@@ -152,7 +152,7 @@ func (m *latencyMeasurer) measureKinds(ctx context.Context, kinds []WriteKind, w
 	return costs, ctx.Err()
 }
 
-// measureKind times sequential writes of one kind, and calls step before each write.
+// measureWriteKind times sequential writes of one kind, and calls onProgress before each write.
 func (m *latencyMeasurer) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
 	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.ClientRegion, kind.OwnerRegion)}
 	times := hdrhistogram.New(1, maxRecordableLatency.Microseconds(), 3)

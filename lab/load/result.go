@@ -137,8 +137,7 @@ func AssertNoFailures(r *report.Record, failed uint64) {
 // minAchievedFraction is the fraction of the offered rate that must be acknowledged.
 const minAchievedFraction = 0.98
 
-// AssertRateAchieved asserts in the result record r that the offered write rate was achieved. The argument when is appended to
-// the assertion's text. The argument found is the printf format for the achieved rate.
+// AssertRateAchieved asserts that the offered write rate was achieved. rateFormat is a printf format for the result.
 func AssertRateAchieved(r *report.Record, offered, achieved float64, when, found string) {
 	r.AssertTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
 }

@@ -23,7 +23,7 @@ import (
 //go:embed upsert.lua
 var wrkScript string
 
-// InstallWrk installs wrk if it is missing, and reports progress through say.
+// InstallWrk installs the HTTP load generator wrk if it is missing.
 func InstallWrk(ctx context.Context, say func(string)) error {
 	if _, err := exec.LookPath("wrk"); err == nil {
 		return nil

@@ -112,6 +112,6 @@ func (n *addedRegionClients) start(ctx context.Context, region string) {
 
 func (n *addedRegionClients) stopAll() {
 	for _, end := range n.stopByRegion {
-		_ = end() // the error was either returned earlier or is reported when the history is closed
+		_ = end() // any error is reported elsewhere, at the latest when the history file is closed
 	}
 }

@@ -94,8 +94,7 @@ func baselineCPU(rounds []*Round) float64 {
 	return trend.Summarise(busy).Median
 }
 
-// writeLatency summarises the latency of local writes, in milliseconds. It covers the rounds whose ChangesMembership
-// equals changes, and within them the stages that the predicate wanted selects.
+// summariseWriteLatency summarises local write latency, in milliseconds, over the selected rounds and stages.
 func writeLatency(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
 	var all []float64
 	for _, r := range rounds {

@@ -30,7 +30,7 @@ type Stage struct {
 // writeTiming is the timing of one successful local write.
 type writeTiming struct {
 	sentAt        time.Time
-	latencyMillis float64 // latency in milliseconds
+	latencyMillis float64
 }
 
 func (r *Round) runStage(w *experiment.World, what string, changes bool, do func() error) error {
@@ -62,9 +62,8 @@ func countServingRegions(w *experiment.World) int {
 
 func (s *Stage) seconds() float64 { return s.End.Sub(s.Begin).Seconds() }
 
-// analyseHistory computes each stage's statistics from the client history h. The argument stay lists the initial
-// regions, and the argument left lists the regions that remain at the end. The load is an open loop, so a slow write
-// does not delay the start of later writes.
+// analyseHistory computes each stage's statistics from the client history h. initialNames and remainingNames list the
+// regions at the start and at the end of the round.
 func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	r.FinalStageWrites = map[string]int{}
 	for _, name := range left {

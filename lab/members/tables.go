@@ -39,7 +39,7 @@ func stagesTable(rounds []*Round) report.Table {
 	return t
 }
 
-// firstRoundStages returns the stages of the first round whose ChangesMembership equals changes.
+// firstRoundStages returns the stages of the first round with, or without, membership changes.
 func firstRoundStages(rounds []*Round, changes bool) []*Stage {
 	for _, r := range rounds {
 		if r.ChangesMembership == changes {

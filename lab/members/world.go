@@ -13,8 +13,8 @@ import (
 // The number of regions at the start of a round, and after all have joined.
 const initialRegions, maxRegions = 2, 5
 
-// initialTopology returns a topology of maxRegions regions, in which all but the first initialRegions are marked as
-// removed, so that their addresses are known in advance. If base has too few regions, more are added on free ports.
+// initialTopology returns the topology with which a round starts. Regions that join later are already listed, but
+// marked as removed, so that their addresses are known in advance.
 func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 	w := *base
 	w.Regions = slices.Clone(base.Regions[:min(maxRegions, len(base.Regions))])

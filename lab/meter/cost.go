@@ -26,13 +26,12 @@ func TotalCPU(ctx context.Context, parts ProcessSet, kinds []string, do func() e
 	return sum, err
 }
 
-// CPUByProcess returns the CPU time that each process in pids uses while the callback do runs. A process's time
-// includes its descendants that are still running at the end, unless pids lists them separately. The result also holds
-// the machine's steal time, under StealTimeKey.
+// CPUByProcess returns the CPU time that each process uses while do runs, plus the machine's steal time. Live child
+// processes count towards their parent, unless pids lists them separately.
 func CPUByProcess(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
 	names := map[int32]string{}
 	for name, pid := range pids {
-		names[int32(pid)] = name //nolint:gosec // a pid
+		names[int32(pid)] = name //nolint:gosec // a pid fits in 32 bits
 	}
 	a, before := newCPUTracker(), stealTime(ctx)
 	if _, err := a.sample(ctx, names); err != nil {

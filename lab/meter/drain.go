@@ -29,8 +29,8 @@ func AwaitReplication(ctx context.Context, regions map[string]*client.Client) (t
 	return time.Since(start), err
 }
 
-// checkCaughtUp returns an error if a region is unreachable or has not applied the target version vector *heads. A nil
-// target is first set to the element-wise maximum of all regions' vectors.
+// checkCaughtUp returns an error if a region is unreachable or has not applied *target. If *target is nil, it is first
+// set to the element-wise maximum of all regions' version vectors.
 func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {

@@ -52,8 +52,7 @@ type Meter struct {
 	samples        []sample
 }
 
-// New returns a Meter that samples at the given interval. database opens a region's database to read its WAL position;
-// if it is nil, WAL is not measured.
+// New returns a Meter that samples at the given interval. If openDatabase is nil, WAL growth is not measured.
 func New(world *topology.Topology, parts ProcessSet, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
 	return &Meter{world: world, processes: parts, interval: every, openDatabase: database, processNames: slices.Clone(parts.ProcessNames()), extraProcesses: map[int32]string{}}
 }

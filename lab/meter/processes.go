@@ -27,7 +27,7 @@ func newCPUTracker() *cpuTracker {
 	return &cpuTracker{cpuByName: map[string]time.Duration{}, lastCPUByPid: map[int32]time.Duration{}, parentPids: map[int32]int32{}}
 }
 
-// sample returns the usage of each process in parts, which maps pids to names, including all its descendants.
+// sample returns the CPU and memory use of each named process tree.
 func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[string]resourceUsage, error) {
 	pids, err := process.PidsWithContext(ctx)
 	if err != nil {
@@ -56,8 +56,7 @@ func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[st
 	return uses, nil
 }
 
-// processTreeName returns the name of the tracked process tree that contains pid, or "" if there is none. The map parts holds
-// the name of each tree's root process.
+// processTreeName returns the name of the tracked process tree that contains pid, or "" if there is none.
 func (a *cpuTracker) processTreeName(ctx context.Context, pid int32, parts map[int32]string) string {
 	for pid > 1 && parts[pid] == "" {
 		if _, known := a.parentPids[pid]; !known {
@@ -68,7 +67,7 @@ func (a *cpuTracker) processTreeName(ctx context.Context, pid int32, parts map[i
 	return parts[pid]
 }
 
-// add charges the CPU time that pid has used since the previous sample to the process tree named part.
+// add charges the CPU time that pid has used since the previous sample to the named process tree.
 func (a *cpuTracker) add(part string, pid int32, cpu time.Duration) {
 	last, known := a.lastCPUByPid[pid]
 	if known || a.hasBaseline { // the first sample only sets the baseline

@@ -35,13 +35,13 @@ type seriesKey struct {
 type metricKind int
 
 const (
-	metricCPUSeconds metricKind = iota // CPU time in seconds
+	metricCPUSeconds metricKind = iota
 	metricRSSBytes
 	metricEventsCommitted  // events committed by clients
 	metricEntriesPublished // entries published to the stream
 	metricStreamBytes      // bytes published to the stream
 	metricWALBytes         // WAL position in bytes
-	metricLagSeconds       // replication lag in seconds
+	metricLagSeconds
 )
 
 func seriesKeyOf(f metricKind, name string) seriesKey { return seriesKey{f, linkID{origin: name}} }

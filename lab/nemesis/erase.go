@@ -38,8 +38,7 @@ type erasureLoad struct {
 // neverErased reports whether person is in the control group, whose data must remain.
 func neverErased(person int) bool { return person%3 == 0 }
 
-// runWithErasures writes and erases test persons while the callback play injects the faults, and then checks what
-// remains of their data.
+// runWithErasures writes and erases test persons while injectFaults runs, and then checks what data remains.
 func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p faultPlan, play func() error) error {
 	if p.load.erasures.personCount == 0 {
 		return play()
@@ -97,9 +96,8 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 	}
 }
 
-// writeAfterErasure writes more data of an erased person to the regions that have not received the erasure yet. The erasure
-// must remove that data too. Regions that the plan may restore from a backup are skipped: such a region may have lost
-// the erasure, and its writes would then rightly survive as new data.
+// writeAfterErasure writes an erased person's data to regions that have not received the erasure yet. The erasure must
+// remove that data too. Regions that may be rolled back are skipped, because their writes may legitimately survive.
 func (t *erasureLoad) writeAfterErasure(order *people.Erasure) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
@@ -137,8 +135,8 @@ func (o *runResult) checkErasures(ctx context.Context, w *experiment.World, t *e
 	return o.checkRemainingData(ctx, w, t, erased)
 }
 
-// survivingErasures returns the acknowledged erasures that still exist after the faults. A missing erasure is a
-// violation, unless it was requested with X-Ack: local and the plan makes a region lose its disks.
+// survivingErasures returns the acknowledged erasure requests that the regions still know after the faults. Losing a
+// request is a violation, unless it was acknowledged without replication and a disk was lost.
 func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Erasure, err error) {
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
@@ -173,7 +171,7 @@ func (o *runResult) checkRemainingData(ctx context.Context, w *experiment.World,
 	}
 	var others []int
 	for person := range t.erasures {
-		if neverErased(person) && !t.plan.load.singleRegion { // without a peer, a restore may lose any write
+		if neverErased(person) && !t.plan.load.singleRegion { // skip the check with a single region, where a restore may lose any write
 			others = append(others, person)
 		}
 	}

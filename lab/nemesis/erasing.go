@@ -53,7 +53,7 @@ func (p faultPlan) withErasures() faultPlan {
 	p.steps = slices.Clone(p.steps)
 	for i, s := range p.steps {
 		p.load.erasures.activePeriod = max(p.load.erasures.activePeriod, s.at)
-		if strings.HasPrefix(s.command, "skew ") { // shorten the skew: an erasure cannot finish until real time has passed the timestamps from a fast clock
+		if strings.HasPrefix(s.command, "skew ") { // cap the clock skew at 20 s, because an erasure waits until future timestamps have passed
 			p.steps[i].command = strings.Replace(s.command, " 1h0m0s", " 20s", 1)
 		}
 	}

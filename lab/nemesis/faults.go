@@ -7,13 +7,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// lastingFaults lists the faults that persist for a while, such as partitions, and may mislead a region about the state
-// of its peers. Each function adds a fault of about the duration d to the plan, and returns its end time.
+// sustainedFaults lists the faults that last a while, such as partitions. Each function adds a fault of about the
+// duration d to the plan, and returns its end time.
 var lastingFaults = []func(g *planGenerator, d time.Duration) time.Duration{
 	cutLink, cutLink, slowLink, stallCommits, stallCommits, pauseProcess, fillDisk,
 }
 
-// suddenFaults are injected while lastingFaults are active. Each function returns the end time of its fault.
+// oneShotFaults lists the brief faults, such as restarts. Each function adds one to the plan and returns its end time.
 var suddenFaults = []func(g *planGenerator) time.Duration{
 	restartRegion, restartRegion, restartDatabase, loseDisks, loseDisks, loseDisks, skewClock, flapLink, restartRouter,
 }

@@ -26,14 +26,10 @@ func planForSeed(seed uint64, world *topology.Topology, other string) faultPlan 
 	return p
 }
 
-// generatePlan derives a fault plan for the topology world from a random seed. The faults overlap on purpose, because
-// single faults at random times find nothing. Past bugs needed a region that lost its disks or was restored while its
-// peers were committing, recovering or cut off. Each round therefore starts lasting faults, such as a stalled commit,
-// and injects sudden faults during them.
+// generatePlan derives a fault plan from a random seed. Faults overlap on purpose, because isolated faults rarely
+// expose bugs. If otherBuildPath is set, regions are temporarily switched to that binary.
 //
-// Only one region, the victim, ever loses its disks, so no write with X-Ack: peer may be lost.
-//
-// The parameter other is the path of another build to which regions are temporarily switched, or "".
+// At most one region loses its disks, so every write that a peer has acknowledged must survive.
 func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan {
 	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linkEndpoints: world.LinkEndpointNames(), otherBuildPath: other, faultedRegions: map[string]bool{}}
 	g.victimRegion = pickRandom(g, g.regions)
@@ -53,7 +49,7 @@ func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan
 		}
 		acts := []func(*planGenerator){(*planGenerator).addTargetedFaults, (*planGenerator).addTargetedFaults, (*planGenerator).addRandomFaults, (*planGenerator).changeMembership}
 		if len(g.regions) < 3 {
-			acts = acts[:3] // no membership changes: a single remaining region cannot survive the loss of its disks
+			acts = acts[:3] // omit membership changes, which would leave one region without a replica
 		}
 		pickRandom(g, acts)(g)
 	}
@@ -63,9 +59,8 @@ func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan
 	if other == "" { // an older build supports neither stocks (bounded counters) nor the change feed
 		p.load.buyersPerRegion, p.load.feedWatcherCount = 2, 4
 	}
-	// Enable deletions only if no fault can legitimately resurrect a record. A restored region may write to a deleted
-	// record whose tombstone its peers have already garbage-collected. That can happen if its clock is behind, or if it
-	// does not detect the restore.
+	// Omit deletions if a restored region may have a skewed clock or may not notice the restore. Such a region can
+	// legitimately resurrect a deleted record once its peers have purged the tombstone.
 	if (!p.hasCommand("skew") || len(p.regionsLosingDisks()) == 0) && !p.restoreMayGoUndetected(g.regions) {
 		p.load.deletionPercent, p.load.expiryPercent, p.load.maxPrefsFields = 20, 20, pickRandom(g, []int{0, 3000})
 	}
@@ -83,8 +78,8 @@ type planGenerator struct {
 	steps          []planStep
 }
 
-// addTargetedFaults adds faults that keep most peers from receiving or storing the victim region's writes, each for a
-// random duration. During those faults the victim loses its disks, restarts, or has its clock skewed.
+// addFaultsAroundVictim first keeps most peers from replicating the writes of one region, the victim. Meanwhile the
+// victim loses its disks, restarts, or has its clock skewed.
 func (g *planGenerator) addTargetedFaults() {
 	g.faultedRegions = map[string]bool{g.victimRegion: true}
 	begun := g.planTime
@@ -128,7 +123,7 @@ func (g *planGenerator) impairPeer(region string, d time.Duration) time.Duration
 	return g.planTime + d
 }
 
-// addRandomFaults starts one to three lasting faults in any regions, and injects sudden faults during them.
+// addRandomFaults starts one to three sustained faults in any regions, and injects one-shot faults during them.
 func (g *planGenerator) addRandomFaults() {
 	g.faultedRegions = map[string]bool{}
 	begun, end := g.planTime, g.planTime

@@ -24,7 +24,7 @@ type loadConfig struct {
 	classMix     string
 	ackMode      string // the X-Ack header of writes
 
-	deletionPercent, expiryPercent, maxPrefsFields, atomicBatchPercent int // values for Deletions, Expiries, MaxPrefsFields and Atomic in workload.Config
+	deletionPercent, expiryPercent, maxPrefsFields, atomicBatchPercent int // copied into the load generator's workload.Config
 
 	buyersPerRegion  int // the number of clients in each region that buy from the stocks (bounded counters)
 	feedWatcherCount int // the number of clients that watch the change feed
@@ -121,15 +121,12 @@ const keyPrefix = "nemesis-"
 // region's "outcome unknown" response.
 const clientTimeout = 14 * time.Second
 
-// clientConfigs returns one load through the routers, whose clients move between regions and send their version
-// vectors, and one direct load per region.
+// clientConfigs returns one load through the routers and one direct load per region.
 //
-// Direct loads retry writes of unknown outcome with an Idempotency-Key, unless the region may no longer have that key.
-// That applies to the regions in lost, which lose their database, and to plans with erasures, which purge keys within
-// seconds.
+// Direct loads retry writes of unknown outcome, unless the region may have lost the idempotency key. It may if it loses
+// its database, or if the plan has erasures, which shorten key retention.
 //
-// If mixed is set, regions may run an older build. Direct loads then send no expiries or atomic batches, because that
-// build would treat them as plain writes.
+// With mixedBuilds, direct loads omit expiries and atomic batches, which an older build would treat as plain writes.
 func (l loadConfig) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.classMix)
 	if err != nil {

@@ -32,9 +32,8 @@ type membershipChanger struct {
 	attemptedSteps []script.Step // the attempted changes, and whether each succeeded
 }
 
-// splitMembershipChanges separates the plan's membership changes from its faults, because package chaos/script can run only the faults.
-// That package repairs all faults after the last step, so a no-op step is added at the time of the last membership
-// change.
+// splitMembershipChanges separates the plan's membership changes from its faults. The script runner heals all faults
+// after its last step, so the faults are padded with a no-op step to last until the final change.
 func (p faultPlan) splitMembershipChanges() (changes []planStep, faults faultPlan) {
 	faults = p
 	faults.steps = nil
@@ -71,8 +70,8 @@ func parseMembershipChange(line string, regions []string) (s planStep, is bool, 
 	return s, true, nil
 }
 
-// start starts making the membership changes at their scheduled times. The returned function waits for the last change
-// and then heals all faults. That is necessary because a fault cannot be healed while its region is removed.
+// start runs the membership changes in the background. The returned function waits for them and then heals all faults,
+// including those that could not be healed while their region was removed.
 func (m *membershipChanger) start(ctx context.Context) (end func() error) {
 	ended, begun := make(chan struct{}), time.Now()
 	go func() {
@@ -114,7 +113,7 @@ func (m *membershipChanger) applyChange(ctx context.Context, words []string) err
 	case verb == "recover":
 		return m.applyTopology(ctx, func(root string) error { return stack.ForceRemoveRegions(root, []string{name}) })
 	case slices.ContainsFunc(m.world.Topology.RegionNames(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
-		return errors.New("a region does not run") // a stopped region would restart without the removed region as a peer, and miss its last log entries
+		return errors.New("a region does not run") // a stopped region would miss the last log entries of the region being removed
 	case verb == "remove":
 		return m.decommission(ctx, remove, add)
 	}

@@ -24,7 +24,7 @@ type simulatedOperator struct {
 	shop                            *stockWorkload
 	stockFreezeQueue                chan string // restored regions whose stock may have to be frozen (taken off sale)
 	hasBackup                       map[string]bool
-	databaseRestored, streamDamaged map[string]bool    // by region: whether its database was restored, and whether its stream was damaged, since its last backup
+	databaseRestored, streamDamaged map[string]bool    // the regions that have had each fault since their last backup
 	backup                          statusAroundBackup // the region's status before and after its latest backup; set only in a single-region cluster
 	violation                       error              // the first violation of a guarantee that was detected after a restore
 }
@@ -33,8 +33,7 @@ func newOperator(parts *stack.Stack, s *stockWorkload) *simulatedOperator {
 	return &simulatedOperator{Stack: parts, shop: s, stockFreezeQueue: make(chan string, len(s.plan.steps)), hasBackup: map[string]bool{}, databaseRestored: map[string]bool{}, streamDamaged: map[string]bool{}}
 }
 
-// SaveDisks backs up region, and records that the backup exists. Like Restore and DamageStream, it implements
-// chaos.LocalProcesses.
+// SaveDisks backs up region, and records that the backup exists.
 func (o *simulatedOperator) SaveDisks(ctx context.Context, region string) error {
 	var b statusAroundBackup
 	if o.shop.plan.load.singleRegion {
@@ -68,21 +67,21 @@ func (o *simulatedOperator) DamageStream(ctx context.Context, region string, how
 	return o.Stack.DamageStream(ctx, region, how)
 }
 
-// Destroy implements chaos.Processes.
+// Destroy deletes the region's disks, and records that its stream was lost.
 func (o *simulatedOperator) Destroy(ctx context.Context, region string) error {
 	o.streamDamaged[region] = true
 	return o.Stack.Destroy(ctx, region)
 }
 
-// pauseBuyers pauses all buyers before a fault that rolls region back. The caller must call the returned function after
-// the fault. That function hands the region to runStockFreezes, which resumes the buyers when selling is safe.
+// pauseBuyers pauses all buying clients before region is rolled back. Call afterFault after the rollback. The clients
+// then resume as soon as no unit can be sold twice.
 func (o *simulatedOperator) pauseBuyers(region string) (after func()) {
 	o.shop.activePauses.Add(1)
 	return func() { o.stockFreezeQueue <- region }
 }
 
-// runStockFreezes processes the queue of restored regions until ctx ends. If a region has not detected its rollback,
-// runStockFreezes freezes its stock, so that no unit is sold twice. It then lets the buyers resume.
+// freezeStockAfterRestores handles restored regions until ctx ends. If a region has not noticed its rollback, its stock
+// is taken off sale so that no unit is sold twice. The buying clients then resume.
 func (o *simulatedOperator) runStockFreezes(ctx context.Context) {
 	var freezing sync.WaitGroup
 	defer freezing.Wait()
@@ -102,11 +101,8 @@ func (o *simulatedOperator) runStockFreezes(ctx context.Context) {
 	}
 }
 
-// awaitRestored waits until the named region serves again. It returns the stocks that had purchases in flight just
-// before that.
-//
-// The boolean result reports whether the region detected its rollback, which shows in its fetching lost entries of its
-// own log before it serves. Such a region must take its stock off sale without the operator's help.
+// awaitRestored waits until the restored region serves again, and returns the stocks with purchases in flight at that
+// time. rollbackDetected is true if the region fetched its lost log entries before it began to serve.
 func (o *simulatedOperator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, sign bool) {
 	var first region.Status
 	pending = o.shop.stocksWithPendingPurchases()
@@ -125,14 +121,12 @@ func (o *simulatedOperator) awaitRestored(ctx context.Context, name string) (pen
 	return nil, false
 }
 
-// rollbackDetectionWindow limits the time between the last poll that finds a restored region unready and the first that finds
-// it ready. The region cannot start serving, reach a peer and fetch log entries that quickly. Any recovered entries
-// were therefore fetched before it served.
+// maxReadinessPollGap is too short for a restored region to start serving and then fetch lost log entries. If two polls
+// this close see it go from unready to ready, it must have fetched any recovered entries before serving.
 const rollbackDetectionWindow = 250 * time.Millisecond
 
-// permitOversale exempts the stocks in pending from the check against overselling. They had purchases in flight when
-// region came back from a restore, and those may get units that were already sold. The restore runs at a fixed time, so
-// it could not wait for them.
+// exemptFromOversellCheck allows the given stocks to be oversold. Their purchases were in flight when region was
+// restored from a backup, so the region may have sold the same units twice.
 func (o *simulatedOperator) permitOversale(pending []*shopStock, region string) {
 	for _, a := range pending {
 		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)

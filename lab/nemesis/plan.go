@@ -99,9 +99,8 @@ func (p faultPlan) hasCommand(verb string) bool {
 	return slices.ContainsFunc(p.steps, func(s planStep) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
-// restoreMayGoUndetected reports whether the plan restores a region's whole machine in a way that the region may not detect.
-// Only a peer can reveal such a restore. It goes undetected if every peer stays unreachable until the region stops
-// waiting and serves alone.
+// restoreMayGoUndetected reports whether a region may be restored from a whole-machine backup without noticing. Only
+// peers can reveal such a rollback, so it goes unnoticed if they all stay unreachable for too long.
 func (p faultPlan) restoreMayGoUndetected(regions []string) bool {
 	return slices.ContainsFunc(p.steps, func(restore planStep) bool {
 		words := strings.Fields(restore.command)
@@ -117,9 +116,9 @@ func (p faultPlan) restoreMayGoUndetected(regions []string) bool {
 
 // maxExpirySkew returns how far the plan's faults may shift the time at which a record expires.
 //
-//   - Clock skew counts three times, because a region's own clock and two clocks that it compares may each be wrong.
-//   - A membership change removes the bound, because peers do not wait for TTL extensions from a removed region.
-//   - An older build removes the bound, because its expiry rules differ.
+//   - Clock skew is tripled, because an expiry involves up to three clocks.
+//   - With a membership change there is no limit, because peers may miss a removed region's TTL extensions.
+//   - With an older build there is no limit, because its expiry rules differ.
 func (p faultPlan) maxExpirySkew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)

@@ -166,15 +166,13 @@ func (o *runResult) injectFaults(ctx context.Context, m *membershipChanger, op *
 	return chaos.Sleep(ctx, time.Second) // let the clients read the recovered state
 }
 
-// recordViolation records that the guarantee named promise was violated. It returns an error for the caller to pass on, so that
-// the load stops.
+// recordViolation records a violation of the named guarantee. It returns an error, which stops the load.
 func (o *runResult) recordViolation(promise, detail string) error {
 	o.violatedGuarantee, o.violationDetail = promise, detail
 	return errors.New(promise)
 }
 
-// recordIfViolation records err as the run's violation if it is an audit.BrokenPromise. The result is nil only if err is
-// nil.
+// recordIfViolation records err if it reports a violated guarantee. It returns an error unless err is nil.
 func (o *runResult) recordIfViolation(err error) error {
 	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
 		return o.recordViolation(f.Promise, f.Detail)

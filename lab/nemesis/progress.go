@@ -21,8 +21,8 @@ import (
 // expiry.
 const pinnedKeyPrefix = "pinned/"
 
-// withFinalOutage returns a copy of the plan in which one region is down for a while after the faults. If pin is true, the
-// keys under pinnedKeyPrefix are also pinned to (stored only in) a different region.
+// withFinalOutage returns a copy of the plan that ends with an outage of one region. If pinKeys is set, some keys are
+// also restricted to one of the other regions.
 func (p faultPlan) withFinalOutage(regions []string, pin bool) faultPlan {
 	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
 	p.load.outageRegion = regions[r.IntN(len(regions))]
@@ -64,8 +64,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig)
 	if l.pinnedKeysRegion != "" {
 		at, expired = w.Regions[l.pinnedKeysRegion], pinnedKeyPrefix+"absence"
 	}
-	// A region accepts its first erasure, deletion or expiry only while all regions are reachable, so send one of each
-	// before the outage.
+	// The first use of erasure, deletion or expiry requires all regions to be reachable, so use each before the outage.
 	writes := []request.Request{
 		request.Erase(nil, []string{"absence/nobody"}), request.Delete("prefs", "absence/nothing"), expiringWrite(expired, 0),
 		request.PatchPrefs("absence/person/prefs", []byte(`{"a":1}`)),
@@ -122,9 +121,8 @@ func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Re
 	return nil
 }
 
-// awaitExpiredDeleted waits until every region has deleted the records that expired before the given time. That
-// includes all records under pinnedKeyPrefix, which are short-lived. The check is skipped if the plan uses another build or
-// skews a clock, because deletion may then take longer.
+// awaitExpiredDeleted waits until every region has deleted the records that expired before the given time. It does
+// nothing if the plan mixes builds or skews a clock, because deletion may then take longer.
 func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p faultPlan, before time.Time) error {
 	if p.hasCommand("skew") || p.hasCommand("swap") {
 		return nil
@@ -134,8 +132,7 @@ func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p faultPlan, 
 		string(region.ExpiryAt(before)), pinnedKeyPrefix)
 }
 
-// awaitNoRows waits until the SQL query returns no keys in any of regions. After cleanupTimeout it returns a violation
-// of the guarantee named promise.
+// awaitNoRows waits until query returns no rows in any of regions. A timeout violates the named guarantee.
 func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
 	for _, name := range regions {
 		db, err := w.Databases.OpenDatabase(name)

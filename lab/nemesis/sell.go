@@ -19,8 +19,7 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// maxBuyers bounds -buyers. Each buyer may leave a write of unknown outcome, which widens the range that the checker
-// must accept.
+// maxBuyers limits the flag -buyers. More buyers leave more writes of unknown outcome, which weakens the final check.
 const maxBuyers = 16
 
 // stockWorkload simulates a shop during a run. It holds the stocks (bounded counters) on sale, and the state that the buying
@@ -70,8 +69,7 @@ func newStockWorkload(w *experiment.World, p faultPlan, folder string) (s *stock
 	}, nil
 }
 
-// runWithBuyers runs buying clients in every region while the callback play injects the faults. It then checks that no
-// stock unit was oversold or lost.
+// runWithBuyers runs buying clients while injectFaults runs, and then checks that no unit was oversold or lost.
 func (o *runResult) runWithBuyers(ctx context.Context, w *experiment.World, op *simulatedOperator, play func() error) error {
 	s, regions := op.shop, w.Topology.RegionNames()
 	if s.plan.load.buyersPerRegion == 0 {

@@ -11,11 +11,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// generateSingleRegion derives a fault plan for a single-region cluster from a random seed. The plan restores the
-// database at about the time when the first erasures make the region recreate its stream.
+// generateSingleRegionPlan derives a fault plan for a single-region cluster from a random seed. The plan makes a
+// database restore race with the first erasures.
 //
-// Without peers, a restore may lose the last writes. The load therefore omits handles (unique names) and stocks
-// (bounded counters), whose guarantees such a loss would break.
+// Without peers a restore may lose writes, so the load omits unique names and stocks, which cannot tolerate that.
 func generateSingleRegion(seed uint64, name string) faultPlan {
 	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
 	for _, backup := range []time.Duration{g.randomDuration(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {

@@ -66,8 +66,7 @@ func (o *runResult) checkStocks(ctx context.Context, w *experiment.World, s *sto
 	return o.recordIfViolation(err)
 }
 
-// awaitOrFail polls the callback step until it returns "". Any other string describes what step is still waiting for.
-// After recoveryTimeout, awaitOrFail returns a violation of the guarantee named promise.
+// awaitOrReportViolation polls check until it returns "". A timeout violates the named guarantee.
 func awaitOrFail(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
 	err := experiment.PollUntil(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
@@ -146,8 +145,8 @@ func (p faultPlan) mayFreezeStock(region string) bool {
 	})
 }
 
-// releaseFrozenUnits puts some of the stock's frozen units back on sale, and writes off the rest. The argument counted is the
-// number to put back. It then checks that the stock has exactly onSale units.
+// releaseFrozenUnits puts unitsToRelease frozen units back on sale and writes off the rest. It then checks that the
+// stock has exactly wantOnSale units.
 func (t *stockCheck) releaseFrozenUnits(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseFrozenStock(t.Key, counted)

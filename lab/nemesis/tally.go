@@ -28,7 +28,7 @@ type searchTotals struct {
 	PlansRun      int       `json:"worlds"`
 	Seconds       float64   `json:"seconds"`
 	Operations    int       `json:"operations"`
-	ErasedPersons int       `json:"erased,omitempty"` // the number of erased persons
+	ErasedPersons int       `json:"erased,omitempty"`
 	salesTotals
 	Faults     map[string]int `json:"faults"`
 	Violations []string       `json:"broken"`

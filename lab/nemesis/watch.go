@@ -42,8 +42,7 @@ func (w feedStats) String() string {
 	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.regionSwitches, w.restarts)
 }
 
-// runWithWatchers runs change feed clients while the callback play injects the faults. It then checks the changes that
-// they received against the history of acknowledged writes.
+// runWithWatchers runs change feed clients while injectFaults runs, and then checks that they missed no write.
 func (o *runResult) runWithWatchers(ctx context.Context, w *experiment.World, p faultPlan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
 	if p.load.feedWatcherCount == 0 {
 		return play()
@@ -78,9 +77,8 @@ func urls(endpoints []gen.Endpoint) (all []string) {
 	return all
 }
 
-// watchAndSwitchRegions repeatedly connects the watcher w to a random router or region until ctx ends. A connection lasts up to
-// 8 s, long enough for faults to hit it. It ends earlier after a random number of changes, possibly in the middle of a
-// log entry. A pause before reconnecting forces the region to serve the missed changes from its stored logs.
+// watchAndSwitchRegions keeps reconnecting w to a random router or region until ctx ends. Each connection ends at a
+// random point within 8 s. Pauses between connections force the regions to serve missed changes from their logs.
 func (a *watcherGroup) watchAndSwitchRegions(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
 	for ctx.Err() == nil {
 		cfg.Addresses = slices.Clone(a.regions)
@@ -98,8 +96,7 @@ func (a *watcherGroup) watchAndSwitchRegions(ctx context.Context, cfg client.Con
 	}
 }
 
-// watchOnce resumes the change feed of the watcher w, and records changes until ctx ends. The argument most limits the
-// number of changes.
+// watchOnce resumes the change feed of w, and records up to maxChanges changes or until ctx ends.
 func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watcher, most int) error {
 	cfg.Observe = func(_ context.Context, at client.Attempt) {
 		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)

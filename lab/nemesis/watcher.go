@@ -30,9 +30,8 @@ func (w recordWrite) String() string {
 	return fmt.Sprintf("%s %s, changed by entry %d of %s", w.Class, w.Key, w.Seq, w.Origin)
 }
 
-// writesRequiringNotification returns the acknowledged writes that the change feed must deliver. A write qualifies if its response
-// identifies its log entry, and the version vector applied includes that entry. Regions for which mayRollBack is true
-// are skipped, because they may have reused a sequence number.
+// writesRequiringNotification returns the acknowledged writes up to appliedVector that the change feed must deliver.
+// Writes are identified by log position, so it skips regions that may roll back and reuse positions.
 func writesRequiringNotification(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []recordWrite, err error) {
 	for _, r := range h.Records {
 		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.BatchLines, workload.BatchLine.UsesHandle) {
@@ -52,9 +51,8 @@ func writesRequiringNotification(h *history.History, applied crdt.Vector, mayRol
 	return writes, nil
 }
 
-// certainlyChangesRecord reports whether the write r certainly changed its record, in the log entry that its response names.
-// Removals do not qualify, because there may be nothing to remove. Nor do text edits, whose response may name a later
-// entry.
+// certainlyChangesRecord reports whether the write r is known to have changed its record at a known log position. A
+// removal may have been a no-op, and the response to a text edit may give a later position.
 func certainlyChangesRecord(r history.Record) bool {
 	if r.Kind == workload.Patch {
 		return !bytes.Contains(r.RequestBody, []byte("null"))
@@ -68,8 +66,7 @@ func mayHaveExpiredInFlight(r history.Record, started time.Time) bool {
 	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.UsualClockSkew))
 }
 
-// logPositionOf returns the log position of the write r. That is the serving region's own newest position in the version
-// vector of the response.
+// logPositionOf returns the log position of the write r, taken from the version vector in its response.
 func logPositionOf(r history.Record) (at region.Position) {
 	var response struct {
 		Vector string `json:"version_vector"`
@@ -94,12 +91,11 @@ type watcher struct {
 	region             string               // the region that responded last
 	regionSwitches     int                  // how often the responding region changed
 	coveredRanges      []logRange           // the log ranges that the feed has covered; a new range begins whenever the feed starts over
-	notifiedWrites     map[recordWrite]bool // delivered changes; an event's ID is a version vector, so each is stored once per component
+	notifiedWrites     map[recordWrite]bool // the writes that the feed has reported to this watcher
 	unexpectedEventErr error
 }
 
-// logRange is the range of log entries that a watcher's change feed has covered since the feed last started over (a Start
-// event).
+// logRange is a range of log entries that a change feed has delivered without a gap.
 type logRange struct{ after, upTo crdt.Vector }
 
 // newWatcher returns watcher number i. Even-numbered watchers watch all keys of the load, and odd-numbered ones a
@@ -159,9 +155,8 @@ type watcherVerdict struct {
 	pendingWrite string // describes a write that the feed may still deliver
 }
 
-// checkNotified verifies that the watcher was notified of each write in the log ranges that its feed has covered. Writes
-// between those ranges need no notification: the feed then starts over with a Start event, at which an application
-// rereads its data.
+// checkNotified verifies that the watcher was notified of each write. Writes that the feed skipped by starting over are
+// exempt, because an application then rereads its data.
 func (w *watcher) checkNotified(writes []recordWrite) (v watcherVerdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -18,13 +18,12 @@ type orderResults struct {
 	ExampleFailure        string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
 	Retried               int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
 	ConfirmationLatency   trend.Summary `json:"took_s"`     // seconds until an order was confirmed
-	LatencyIfNameReserved trend.Summary `json:"reserved_s"` // seconds until confirmation, for orders whose unique name an unreachable region had reserved
+	LatencyIfNameReserved trend.Summary `json:"reserved_s"` // confirmation latency, in seconds, of orders blocked by a failed region's name reservation
 	Faults                []outage      `json:"faults"`
 	CountsByRegion        []orderCounts `json:"regions"`
 }
 
-// outage describes one fault, and the latency of the orders that had to wait because the failed region had reserved
-// their handle (unique name).
+// outage describes one injected fault and the latency of the orders that it blocked.
 type outage struct {
 	Fault                 string        `json:"fault"`
 	Duration              time.Duration `json:"lasted_ns"`

@@ -15,7 +15,7 @@ const (
 	buyerCount      = 1000
 	abandonOneIn    = 20
 	maxAbandonDelay = 300 * time.Millisecond
-	attemptTimeout  = 3 * time.Second // limits one attempt with a plain batch; matches the per-region timeout built into Session.Atomic
+	attemptTimeout  = 3 * time.Second // timeout of a plain batch; the client library uses the same for atomic batches
 	giveUpAfter     = time.Minute
 )
 
@@ -94,8 +94,7 @@ func firstError(results []client.Result, err error) error {
 // orderContextKey is the context key for the order that is being placed.
 type orderContextKey struct{}
 
-// recordIfNameReserved sets foundNameReserved on the order stored in ctx, if the given attempt was refused because the order's
-// handle (unique name) is reserved.
+// markIfBlockedByReservation flags the order in ctx if the attempt failed because its unique name was reserved.
 func recordIfNameReserved(ctx context.Context, a client.Attempt) {
 	o, placing := ctx.Value(orderContextKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {

@@ -39,8 +39,8 @@ type ClassOutcome struct {
 	SelfTestPassed bool                     `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
-// runConflictingWrites sends pairs of conflicting writes to all given data classes concurrently, and checks which writes survive.
-// The callback during must call its argument send, and may inject a fault around that call.
+// runConflictingWrites sends pairs of conflicting writes to the given data classes, and checks which writes survive.
+// wrapSend must call send, and may inject a fault around that call.
 func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, during func(send func()) error) (*ConflictResults, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.RegionEndpoints(w.Topology)
 	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))

@@ -24,7 +24,7 @@ type Erasure struct {
 	Person                   int
 	ID                       string
 	RequestedAt              time.Time
-	RecordsDeletedAt, DoneAt time.Time // when polling first found the records deleted (the stage "aging"), and the erasure done
+	RecordsDeletedAt, DoneAt time.Time // when polling first saw the records deleted, and when it first saw the erasure finished
 }
 
 // Erase asks the given region to erase all data of person, with ack as the X-Ack header.
@@ -66,8 +66,7 @@ var ErrErasureOverdue = errors.New("an erasure is not done")
 // pollInterval is the delay between two status requests for an erasure.
 const pollInterval = 300 * time.Millisecond
 
-// AwaitErasures polls the regions in turn until all the given erasures have finished. Whenever some finish, it passes their
-// persons to the callback done.
+// AwaitErasures polls the regions until all erasures have finished. It calls onDone with the newly erased persons.
 func AwaitErasures(ctx context.Context, regions []*client.Client, orders []*Erasure, within time.Duration, done func(persons []int) error) error {
 	ended := make(chan int, len(orders))
 	both, ctx := errgroup.WithContext(ctx)

@@ -16,8 +16,7 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// MaxPeople is the maximum number of test persons, limited by the digits in the marker strings that identify their
-// data. Persons are numbered from 0.
+// MaxPeople is the maximum number of test persons, limited by the available marker numbers.
 const MaxPeople = 5000
 
 // markersPerPerson is how many markers (unique searchable strings) are reserved for each person. Each data item uses
@@ -28,7 +27,7 @@ const markersPerPerson = 20
 type People struct {
 	markerPrefix       search.MarkerPrefix
 	items              []dataItem
-	acknowledgedWrites atomic.Uint64 // the number of acknowledged writes
+	acknowledgedWrites atomic.Uint64
 
 	mu                  sync.Mutex
 	acknowledgedMarkers search.MarkerSet // marker strings of acknowledged writes, which regions must keep unless the person is erased

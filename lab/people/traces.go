@@ -129,8 +129,8 @@ func (p *People) DescribeMarkers(t FoundMarkers) (list []string) {
 	return list
 }
 
-// MissingMarkers describes the acknowledged data items of persons that the search result t lacks in the given storage location
-// of some region. It also returns the number of items that it looked for.
+// MissingMarkers lists the persons' acknowledged data that some region lacks in the given storage location. It also
+// returns the number of items expected.
 func (p *People) MissingMarkers(t FoundMarkers, place string, persons []int) (missing []string, sought int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

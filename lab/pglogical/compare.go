@@ -122,8 +122,7 @@ type benchmark struct {
 	results comparison
 }
 
-// compare finds the best client count and rate for each system, and then measures all rounds. The argument rows is the
-// number of writes per request.
+// compare finds the best client count and rate for each system, and then measures all rounds.
 func (t *benchmark) compare(ctx context.Context, rows int, systems ...systemUnderTest) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {

@@ -32,8 +32,8 @@ type mesh struct {
 	nodes map[string]*sql.DB // database of each region
 }
 
-// withMesh starts an empty cluster of pglogical nodes, calls do, and deletes the cluster. The argument state is the
-// parent directory for the cluster's files. Its subdirectory bin must hold the binaries.
+// withMesh starts an empty pglogical cluster under stateDir, calls do, and deletes the cluster. The binaries must be in
+// stateDir/bin.
 func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
 	root := filepath.Join(state, "mesh")
 	if err := deleteMesh(ctx, root); err != nil {

@@ -13,8 +13,8 @@ import (
 // comparison holds all results of the benchmark.
 type comparison struct {
 	Duration           time.Duration      `json:"duration_ns"` // duration of one measurement
-	RowsPerBatch       int                `json:"batch"`       // rows per batch
-	RoundCount         int                `json:"wanted"`      // number of rounds requested
+	RowsPerBatch       int                `json:"batch"`
+	RoundCount         int                `json:"wanted"` // number of rounds requested
 	TuningRuns         []*measurement     `json:"search"`
 	Rounds             []*measurement     `json:"rounds"`
 	TypicalRateResults []*fixedRateResult `json:"everyday"`
@@ -58,7 +58,7 @@ func (c *comparison) buildRecord() *report.Record {
 	}
 	for _, d := range c.TypicalRateResults {
 		if d.System == pangeaName {
-			r.AcknowledgedWrites += uint64(d.Writes) //nolint:gosec // a count
+			r.AcknowledgedWrites += uint64(d.Writes) //nolint:gosec // a count is never negative
 		}
 	}
 	if len(c.TypicalRateResults) > 0 {
@@ -118,9 +118,8 @@ func (c *comparison) measurementsOf(name string, rows int) []*measurement {
 	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.RowsPerRequest != rows })
 }
 
-// sustainedRates returns, for each round, the write rate at which the named system's replication kept up. A round in
-// which it never kept up is omitted for Pangea. For pglogical the slowest attempt counts instead, which errs in
-// pglogical's favour.
+// sustainedRates returns the write rate at which the named system's replication kept up in each round. If it never kept
+// up, Pangea's round is omitted, whereas pglogical is credited with its slowest attempt.
 func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
 	of := c.measurementsOf(name, rows)
 	for i, m := range of {

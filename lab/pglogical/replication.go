@@ -57,8 +57,8 @@ func dsnFor(address string) string {
 	return fmt.Sprintf("host=%s port=%s user=%s dbname=%s", host, port, postgres.User, postgres.User)
 }
 
-// awaitSubscriptions waits until every subscription is replicating and has delivered a row. A row inserted earlier
-// would never arrive, because subscribers skip updates of rows that they lack.
+// awaitSubscriptions waits until every subscription has delivered a row. Writes must wait for that, because the
+// subscriptions do not copy existing rows.
 func (m *mesh) awaitSubscriptions(ctx context.Context) error {
 	const status = `SELECT count(*) FROM pglogical.show_subscription_status() WHERE status = 'replicating'`
 	err := experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {

@@ -12,7 +12,7 @@ func (t *experimentRun) sendRequest(r request.Request) (request.Response, error)
 	return t.Regions[t.Topology.RegionNames()[0]].Call(r)
 }
 
-// sendBatches sends n writes in batches of the given size. The callback line returns the JSON of the i-th write.
+// sendBatches sends n writes in batches of the given size. writeJSON returns the i-th write.
 func (t *experimentRun) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte

@@ -44,8 +44,7 @@ func (s AssertionGroup) InSummary() AssertionGroup {
 	return s
 }
 
-// Assert records an assertion that must hold on any machine, however slow. The printf format found and its args describe
-// the observed value.
+// Assert records an assertion that must hold on any machine, however slow.
 func (s AssertionGroup) Assert(held bool, text, found string, args ...any) {
 	c := s.template
 	c.Text, c.Passed, c.Observed = c.Text+text, held, fmt.Sprintf(found, args...)
@@ -64,8 +63,7 @@ func (s AssertionGroup) AssertConverged(difference string) {
 	s.Assert(difference == "", "all regions converge", "%s", cmp.Or(difference, "equal digests of all classes"))
 }
 
-// Assert records an assertion that must hold on any machine, however slow. The printf format found and its args describe
-// the observed value.
+// Assert records an assertion that must hold on any machine, however slow.
 func (r *Record) Assert(held bool, text, found string, args ...any) {
 	r.AssertionGroup("").Assert(held, text, found, args...)
 }

@@ -54,8 +54,8 @@ func (l *ledgerPageWriter) writeClassSection(c dataClassDescription) {
 	l.writeAssertionTable(func(_ *Record, claim Assertion) bool { return claim.DataClass == c.name.String() }, nil)
 }
 
-// writeGeneralAssertions writes the section "All classes", with the assertions that have ShowInSummary set but no
-// DataClass. If an experiment sets neither field on any assertion, all its assertions are included.
+// writeAllClassesSection writes the summary's assertions that apply to no particular data class. If an experiment marks
+// no assertion for the summary, all its assertions appear here.
 func (l *ledgerPageWriter) writeGeneralAssertions() {
 	l.out.WriteString("## All classes\n\n")
 	l.writeAssertionTable(func(r *Record, claim Assertion) bool {
@@ -64,8 +64,7 @@ func (l *ledgerPageWriter) writeGeneralAssertions() {
 	}, l.unmeasuredExperiments)
 }
 
-// writeAssertionTable writes a table of the assertions for which the predicate shown is true. It appends a "not measured" row
-// for each experiment named in missing.
+// writeAssertionTable writes a row for each assertion that include selects, and for each unmeasured experiment.
 func (l *ledgerPageWriter) writeAssertionTable(shown func(*Record, Assertion) bool, missing []string) {
 	t := Table{Header: []string{"claim", "found", "record"}}
 	for _, r := range l.records {

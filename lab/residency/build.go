@@ -12,8 +12,7 @@ import (
 	"strings"
 )
 
-// pinCheckSource is the source line that keeps writes to pinned keys, which must stay in one region, out of the replicated
-// log. For the self-test, disabledPinCheckSource replaces it with a condition that is never true.
+// The source line that keeps pinned keys from being replicated, and its replacement in the deliberately leaky build.
 const (
 	pinCheckSource         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
 	disabledPinCheckSource = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`

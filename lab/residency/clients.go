@@ -68,12 +68,12 @@ func batchWithMarkers(key string, mark func() string) request.Request {
 	for _, class := range workload.MergeableClasses() {
 		op, r := writeWithMarkers(class, key, mark)
 		members := `"value":` + string(r.Body)
-		if r.Method == http.MethodPost { // a POST body holds arguments rather than a value
+		if r.Method == http.MethodPost { // a POST body already holds the operation's JSON fields
 			members = string(r.Body[1 : len(r.Body)-1])
 		}
 		lines = fmt.Appendf(lines, `{"key":%q,"op":"%v.%v",%s}`+"\n"+`{"key":"common","op":"counter.incr"}`+"\n", key, class, op, members)
 	}
-	return request.Batch(lines) // no Idempotency-Key: any region may store it for the unpinned writes, which would look like a leak
+	return request.Batch(lines) // send no Idempotency-Key: other regions may legitimately store it, and the search would report a leak
 }
 
 func quoted(text string) []byte { return fmt.Appendf(nil, "%q", text) }

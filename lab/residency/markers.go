@@ -62,8 +62,7 @@ func (m *markerRegistry) count() int {
 	return len(m.sent)
 }
 
-// markLostFrom records that a fault has destroyed the writes of all markers from the given number on. Searches no
-// longer expect to find those markers.
+// markLostStartingAt stops expecting the markers from firstNumber on, because a fault has destroyed their writes.
 func (m *markerRegistry) markLostFrom(from int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

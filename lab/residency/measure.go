@@ -13,8 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// measure runs all fault stages, and then a self-test of the leak search. The argument broken is the path of the
-// deliberately leaking region binary for that self-test.
+// measure searches for leaks after each fault. It then runs a deliberately leaky binary to show that the search works.
 func (f *Results) measure(ctx context.Context, w *experiment.World, broken string) error {
 	m := &markerRegistry{MarkerPrefix: search.NewMarkerPrefix(w.Seed())}
 	tap, err := startTap(ctx, w.Topology, m)
@@ -66,8 +65,7 @@ func addPinToTopology(root string) error {
 	return errors.Join(err, f.Close())
 }
 
-// runSelfTest shows that the search detects leaks. It switches the home region to program, a build that wrongly
-// replicates pinned keys, and then writes such keys and searches for them.
+// checkLeakIsDetected switches the home region to a build that leaks pinned keys, writes some, and searches for them.
 func (t *experimentRun) runSelfTest(ctx context.Context, s *searcher, program string) error {
 	fault, err := t.Chaos().SwapBuild([]string{homeRegion, program})
 	if err != nil {
@@ -87,8 +85,7 @@ func (t *experimentRun) runSelfTest(ctx context.Context, s *searcher, program st
 	return s.searchAll(ctx)
 }
 
-// checkLedgers checks that each region's write accounting (its ledger) balances: every committed event must be counted
-// under one fate, such as live, superseded or removed.
+// checkLedgers checks that each region accounts for every committed write, for example as live or superseded.
 func (f *Results) checkLedgers(w *experiment.World) error {
 	for name, c := range w.Regions {
 		var ledger struct {
@@ -123,8 +120,8 @@ func (f *Results) tallyMarkers(sent []Marker, found map[searchLocation]map[int]b
 	}
 }
 
-// checkHomeRegionData checks that the region to which the keys are pinned has kept all acknowledged writes. The argument is the
-// set of marker numbers found in its tables. Each test counter was incremented once, so it must also read exactly 1.
+// checkHomeRegionData checks that the home region has every acknowledged write to a pinned key. Each test counter was
+// incremented once, so it must read exactly 1.
 func (t *experimentRun) checkHomeRegionData(there map[int]bool) error {
 	for i, m := range t.clients.markers.sent {
 		if !m.ExpectedInHomeRegion || m.Kind == replicated {

@@ -66,9 +66,8 @@ func (s *searcher) searchAll(ctx context.Context) error {
 	return nil
 }
 
-// searchDatabase searches a region's database for marker strings in two ways. SQL queries find them even in compressed
-// values. A scan of the data files also finds them in dead rows, because the experiment's values are too short for
-// Postgres to compress.
+// searchDatabase searches a region's database for marker strings. SQL queries cover compressed values, and a scan of
+// the data files covers dead rows.
 func (s *searcher) searchDatabase(ctx context.Context, region string) error {
 	db, err := s.Databases.OpenDatabase(region)
 	if err != nil {

@@ -43,8 +43,7 @@ func faultStages() []faultStage {
 	}
 }
 
-// runWithoutFault writes unpinned keys as a control. It writes in every region, because a stream holds only its own
-// region's writes.
+// runWithoutFault writes unpinned keys in every region. They are a control, which the search must find everywhere.
 func (t *experimentRun) runWithoutFault(context.Context) error {
 	t.clients.sendAllRequests(t.stageName, replicated, t.Topology.RegionNames()...)
 	return nil
@@ -137,8 +136,8 @@ func (t *experimentRun) fillDisk(ctx context.Context) error {
 	return t.writeDuringFault(ctx, fault, err, t.writeUntilRefused)
 }
 
-// writeUntilRefused writes until the home region refuses, because Postgres still has preallocated WAL space after the
-// disk is full.
+// writeUntilRefused writes until the home region refuses a write. On a full disk, that happens only once Postgres has
+// used up its preallocated WAL.
 func (t *experimentRun) writeUntilRefused() error {
 	large := quoted(strings.Repeat("-", 60_000))
 	for i := range 2000 {
@@ -151,9 +150,8 @@ func (t *experimentRun) writeUntilRefused() error {
 	return errors.New("eu writes on, though its disk is full")
 }
 
-// writeDuringFault injects fault, writes pinned keys, runs the optional callback more, and heals the fault. The writes
-// skip the endpoints listed in the last argument. The argument err is the error from creating the fault; if it is not
-// nil, it is returned at once.
+// writeDuringFault injects fault, writes pinned keys, calls afterWrites if it is not nil, and heals the fault. If err
+// is not nil, it only returns err.
 func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
 	if err != nil {
 		return err

@@ -83,8 +83,7 @@ type purchaseStats struct {
 	Latency             trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
 }
 
-// summarize returns the statistics of the purchases that the predicate picked selects. The argument units is the number
-// of units that were on sale.
+// summarize returns the statistics of the purchases for which include returns true.
 func summarize(visits []purchase, units int, picked func(purchase) bool) (t purchaseStats) {
 	var took []float64
 	for _, v := range visits {

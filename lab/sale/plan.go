@@ -29,8 +29,7 @@ func (p salePlan) sellOutTime() time.Duration {
 	return time.Duration(float64(p.units) / p.buyersPerSecond * float64(time.Second))
 }
 
-// partitionStart returns when the partition must start in order to end shortly after the units would run out, which is
-// the worst case.
+// partitionStart returns when the partition begins. It is timed for the worst case: the units sell out during it.
 func (p salePlan) partitionStart() time.Duration {
 	return p.sellOutTime() + p.partitionDuration/12 - p.partitionDuration
 }

@@ -55,8 +55,7 @@ func (f *experimentResults) addAssertions(of report.AssertionGroup) {
 		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Latencies.CrossRegionWaits)
 }
 
-// soldEachUnitOnce reports whether the responses are consistent with every unit being sold exactly once. A purchase without
-// a response may count either way. The argument left is the number of units remaining at the end.
+// soldEachUnitOnce reports whether every unit was sold exactly once. Purchases of unknown outcome may count either way.
 func (r *saleResult) soldEachUnitOnce(left int64) bool {
 	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.UnitsByOutcome{audit.Durable: int64(r.Total.Sold), audit.Unknown: int64(r.Total.NoResponse)}, left) == nil
 }

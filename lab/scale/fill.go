@@ -37,7 +37,7 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 	return err
 }
 
-// putRange writes the keys in the inclusive range [from, to], and calls written after each batch.
+// putRange writes the keys in the inclusive range [from, to] in batches.
 func putRange(ctx context.Context, region *client.Client, from, to int, written func()) error {
 	var lines, response bytes.Buffer
 	for ; from <= to; from += rowsPerBatch {

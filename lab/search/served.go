@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SearchHTTPResponses sends a GET request for each path, and adds the marker strings in the responses to the set found.
+// SearchHTTPResponses sends a GET request for each path, and collects the marker strings in the responses.
 func (t MarkerPrefix) SearchHTTPResponses(c *client.Client, found MarkerSet, paths ...string) error {
 	for _, path := range paths {
 		body, err := getPage(c, path)

@@ -36,7 +36,7 @@ func (t MarkerPrefix) Marker(number int) string {
 // markerSize returns the length of a marker in bytes.
 func (t MarkerPrefix) markerSize() int { return len(t) + markerDigits }
 
-// FindMarkers adds the number of each marker string that occurs in text to the set found.
+// FindMarkers collects the numbers of the marker strings that occur in text.
 func (t MarkerPrefix) FindMarkers(text []byte, found MarkerSet) {
 	for {
 		i := bytes.Index(text, []byte(t))
@@ -56,7 +56,7 @@ func (t MarkerPrefix) markerRegexp() string {
 	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, markerDigits, hex.EncodeToString([]byte(t)))
 }
 
-// addMatch adds the marker in text, a match of markerRegexp, to the set found. A hexadecimal match is decoded first.
+// addMatch records the marker that markerRegexp matched, decoding it from hexadecimal if necessary.
 func (t MarkerPrefix) addMatch(text string, found MarkerSet) {
 	if raw, err := hex.DecodeString(text); err == nil {
 		text = string(raw)

@@ -73,8 +73,7 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 	return l.SaveRecord(r)
 }
 
-// The region that makes the first write (the cause), the region that reads it and makes a dependent write (the effect),
-// and the region in which both are read.
+// The regions that make the first write, make the write that depends on it, and read both.
 const causeRegion, effectRegion, observerRegion = "us", "eu", "ap"
 
 // Round-trip times, chosen so that a dependent write reaches the observer region long before the write that it depends
@@ -102,7 +101,7 @@ func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 type CausalityResults struct {
 	CausalWaitEnabled bool          `json:"wait"`
 	Observations      []Observation `json:"pairs"`
-	SelfTestPassed    bool          `json:"planted"` // whether the checks detected a deliberate effect without its cause, and a deliberately re-added tag
+	SelfTestPassed    bool          `json:"planted"` // whether the checks detected deliberately injected violations
 	TagsRemoved       int           `json:"removed"`
 	RemovalsBeforeAdd int           `json:"early"` // tag removals that the observer stored before the corresponding add
 	TagsResurrected   int           `json:"resurrected"`
@@ -182,8 +181,8 @@ type Observation struct {
 // regionClients holds a direct client for each of the three regions.
 type regionClients struct{ cause, effect, observer *client.Client }
 
-// runPair makes the pair's first write in the cause region. Once the effect region shows that write, it makes the
-// dependent write there. It returns the order in which the observer region shows the two.
+// writeAndObservePair makes a write in one region. Once a second region shows it, the dependent write is made there.
+// The result is the order in which a third region shows the two.
 func (p regionClients) runPair(ctx context.Context, at causalPair) Observation {
 	sight := Observation{A: at.a.class, B: at.b.class}
 	if !at.a.send(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.send(p.effect) {

@@ -54,8 +54,8 @@ func (f *CausalityResults) countInversions(a, b []workload.DataClass) (complete,
 	return complete, inverted
 }
 
-// visibilityDelays returns two lists of milliseconds. The first, which is sorted, holds the delay until each dependent write was
-// visible. The second holds how long dependent writes were visible without their causes.
+// visibilityDelays returns how long dependent writes took to become visible, in ascending order. It also returns how
+// long any were visible before the writes that they depend on.
 func (f *CausalityResults) visibilityDelays() (behind, alone []float64) {
 	for _, s := range f.Observations {
 		if s.Complete {

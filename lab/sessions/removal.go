@@ -43,8 +43,7 @@ func writePosition(a request.Response, region string) crdt.Vector {
 	return meter.FilterByRegion(v, region)
 }
 
-// observerStoresFirst reports whether the observer region stores the first of two log positions before the second. It polls
-// until the region has stored either.
+// observerReceivesInOrder reports whether the observer region stores the two log positions in the given order.
 func (p regionClients) observerStoresFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
 		stored, err := meter.StoredVector(p.observer)

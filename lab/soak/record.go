@@ -19,8 +19,7 @@ const (
 	maxLagP50, maxLagP99 = time.Second, 3 * time.Second
 )
 
-// buildRecord returns the result record of the soak test t. The argument memory is the most memory that a region may
-// use, in bytes.
+// buildRecord returns the results of the soak test t. maxMemoryBytes is the limit for each region.
 func buildRecord(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),

@@ -31,8 +31,8 @@ const (
 	// minSamples is the smallest number of samples for a regression. With fewer, almost any data would appear to fit a
 	// line.
 	minSamples = 8
-	// minIndependentSamples is the smallest effective sample size that yields a confidence interval. A curved series,
-	// such as an accelerating lag, falls below it however many samples it has.
+	// minIndependentSamples is the smallest sample size, corrected for autocorrelation, that gives a confidence
+	// interval.
 	minIndependentSamples = 4
 )
 
@@ -112,7 +112,7 @@ func (l Regression) FlatWithBonferroni(n int) bool {
 // Rise returns the increase of the line from the first sample to the last, or 0 if the line falls.
 func (l Regression) Rise() float64 { return max(0, l.Slope*l.SpanSeconds) }
 
-// FormatSlope formats the slope and its confidence interval, each multiplied by units and printed with format.
+// FormatSlope formats the slope and its confidence interval, each multiplied by scale.
 func (l Regression) FormatSlope(format string, units float64) string {
 	if !l.HasConfidenceInterval {
 		return "unknown"

@@ -10,7 +10,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// PointsFrom returns the points at or after the time from.
+// PointsSince returns the points at or after startSeconds.
 func PointsFrom(points []Point, from float64) []Point {
 	i, _ := slices.BinarySearchFunc(points, from, func(p Point, t float64) int { return cmp.Compare(p.AtSeconds, t) })
 	return points[i:]
@@ -53,8 +53,7 @@ func Summarise(values []float64) Summary {
 	}
 }
 
-// SummariseBy returns the statistics of the values that the callback figure extracts from the given elements. It skips
-// NaN, which marks a missing value.
+// SummariseBy returns the statistics of valueOf over all elements. It skips NaN, which marks a missing value.
 func SummariseBy[T any](all []T, figure func(T) float64) Summary {
 	var values []float64
 	for _, one := range all {

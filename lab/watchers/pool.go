@@ -85,9 +85,8 @@ func (c *watcherPool) connect(ctx context.Context, resume bool) error {
 	return all.Wait()
 }
 
-// readFeed consumes the change feed of the watcher w, and records delivery latencies. It sends one value on the channel
-// current: nil once the feed has caught up with the region's state at connection time, or the error if the feed fails
-// before that.
+// readFeed consumes the change feed of w and records delivery latencies. It sends nil on caughtUp once the feed has
+// delivered its backlog, or an error if the feed fails first.
 func (c *watcherPool) readFeed(w *watcher, resp *http.Response, current chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))

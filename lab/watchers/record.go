@@ -37,8 +37,7 @@ func (t *experimentRun) buildRecord() *report.Record {
 	return r
 }
 
-// medianOverPhases returns the median of a measured value, over the phases with watchers if watched is true, and otherwise over
-// those without.
+// medianOverPhases returns the median of a measured value over the phases with, or without, watchers.
 func (t *experimentRun) medianOverPhases(watched bool, of func(phaseResult) float64) float64 {
 	var all []float64
 	for _, turn := range t.Phases {

@@ -67,8 +67,7 @@ func (t *experimentRun) writeUntilDisconnect() error {
 	return err
 }
 
-// collectKeys adds the keys of the feed's events to the set delivered, until the set's size reaches limit or the feed
-// ends. It returns the last event ID.
+// collectKeys reads the feed until it has collected limit distinct keys or the feed ends. It returns the last event ID.
 func collectKeys(feed io.Reader, delivered map[string]bool, limit int) (id string) {
 	for e, err := range request.Events(feed) {
 		if err != nil {
