@@ -24,9 +24,8 @@ type Sink interface {
 	Deliver(ctx context.Context, entries []*region.Entry) error
 	// WaitAcceptingDeliveries returns when entries can be stored, or with ctx's error.
 	WaitAcceptingDeliveries(ctx context.Context) error
-	// BeginDelivery records that received log entries are about to be stored, until done is called. A restarted peer
-	// needs to know how much of its log this region has stored. The region delays that confirmation during a delivery,
-	// because the number is about to change (decision 017).
+	// BeginDelivery records that received log entries are being stored, until done is called. Meanwhile this region
+	// does not confirm its stored position to a restarted peer, because the position may still grow (decision 017).
 	BeginDelivery() (done func())
 }
 
@@ -62,7 +61,7 @@ func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier,
 // Problems returns a problem for the status page if replication has stopped at a corrupt, forked or too new log entry.
 func (a *Applier) Problems() []region.Problem {
 	stop := a.stopErr.Load()
-	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.BadEntryRetryDelay+a.cfg.RetryMax { // a persisting error would have been recorded again by now
+	if stop == nil || time.Since(stop.stoppedAt) > a.cfg.BadEntryRetryDelay+a.cfg.RetryMax { // an old error is resolved, because every failed retry records a new one
 		return nil
 	}
 	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.remedy()}}
@@ -143,7 +142,7 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 		a.logProblem(slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
 		return a.cfg.BadEntryRetryDelay
 	}
-	if cause == causeLinkLost { // no backoff is needed: the next attempt waits for the connection, and package stream has logged its loss
+	if cause == causeLinkLost { // no backoff: the next attempt already waits until the link is up
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
 		return a.cfg.RetryMin
 	}

@@ -19,10 +19,8 @@ func needsHTTPFallback(cause string) bool {
 	return slices.Contains([]string{causeConsumerDeleted, causeStreamMissing, causeAheadOfStream, causeStreamBehind, causeOther}, cause)
 }
 
-// catchUpOverHTTP reads the peer's log with GET /log, up to the last position that the peer has reported.
-//
-// The background Relay is unsuitable for this. It could detect a broken stream only by a timeout, so it would fetch
-// entries twice whenever the local database is slow.
+// catchUpOverHTTP reads the peer's log with GET /log, up to the peer's last reported position. Leaving this to the
+// Relay would fetch entries twice, because the Relay cannot distinguish a broken stream from a slow database.
 func (a *Applier) catchUpOverHTTP(ctx context.Context) error {
 	head := a.cfg.ReportedLogHead(a.cfg.Peer)
 	_, err := a.readLogOverHTTP(ctx, storedTail(a.sink, head.Origin), head, false)
@@ -30,7 +28,7 @@ func (a *Applier) catchUpOverHTTP(ctx context.Context) error {
 }
 
 // readLogOverHTTP fetches and stores the peer's log entries in the range (at, to], and returns the position reached.
-// Setting gap notifies the peer that its stream failed to deliver these entries, so that the peer checks the stream.
+// reportStreamGap asks the peer to check its stream, which has failed to deliver these entries.
 func (a *Applier) readLogOverHTTP(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
 	for at.seq < to.Seq {
 		next, err := a.pageReader.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)

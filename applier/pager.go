@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// readTimeout limits connecting and each wait for data during GET /log. The serving region limits the duration of the
-// whole response. A read must not hang, because a restarted peer waits for it to finish (see Sink.BeginDelivery).
+// readTimeout limits connecting, and each wait for data, during GET /log. A hanging read would block the recovery of a
+// restarted peer, which waits until this region has finished storing the entries in transit.
 const readTimeout = 5 * time.Second
 
 // logPageReader reads log entries from other regions over HTTP (GET /log), one page at a time.
@@ -25,7 +25,7 @@ type logPageReader struct {
 	client         *http.Client
 	sink           Sink
 	maxBatchEvents int
-	// deliverBatch stores a batch of log entries. holder names the region from which they were read.
+	// deliverBatch stores a batch of log entries that were read from sourceRegion.
 	deliverBatch func(ctx context.Context, holder string, b *entryBatch) error
 }
 
@@ -56,10 +56,8 @@ func (c readTimeoutConn) Read(b []byte) (int, error) {
 	return c.Conn.Read(b)
 }
 
-// readPage fetches and stores one page of log entries, starting after the position at. holder names the region to read
-// from. The result is the position reached, which is unchanged if that region has no more entries.
-//
-// Setting gap notifies the region that its stream failed to deliver the next entry.
+// readPage fetches the next page of log entries from sourceRegion, stores it, and returns the position reached.
+// reportStreamGap notifies that region that its stream failed to deliver the next entry.
 //
 // The error wraps region.ErrTrimmed if the region has deleted the next entry. It is a *replicationStoppedError if an
 // entry is corrupt, forked or too new.
@@ -91,7 +89,7 @@ func (p *logPageReader) readPage(ctx context.Context, holder string, log crdt.Or
 	}
 }
 
-// requestPage sends GET /log to the region named by holder, for the entries from seq on, and returns the response body.
+// requestPage sends GET /log to sourceRegion for the entries from seq on, and returns the response body.
 func (p *logPageReader) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
 	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
 	if gap {

@@ -106,8 +106,7 @@ func (r *Relay) claimNextDueLog() (w position.RelayRequest, ok bool) {
 	return r.schedule.beginNextRead(wanted, now)
 }
 
-// readPageFromAnyPeer reads one page of the requested log. It tries the regions that have a copy (w.Holders) in order,
-// until one succeeds.
+// readPageFromAnyPeer reads one page of the requested log. It tries each peer that has a copy, until one succeeds.
 func (r *Relay) readPageFromAnyPeer(ctx context.Context, w position.RelayRequest) (err error) {
 	for _, holder := range w.SourcePeers {
 		if _, err = r.pageReader.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
@@ -141,8 +140,7 @@ func (r *Relay) markRecovered(log crdt.Origin) {
 	delete(r.loggedFailures, log)
 }
 
-// logFailure logs that reading entries from the region named by holder has failed. Repeated failures are logged at
-// debug level until replication makes progress.
+// logFailure logs a failed read from sourceRegion. Repeated failures are logged at debug level.
 func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -42,8 +42,8 @@ func (t relaySchedule) finishRead(log crdt.Origin, due time.Time) {
 	t[log].readInProgress, t[log].nextReadAt = false, due
 }
 
-// prune removes from the schedule the idle logs that are no longer wanted, and returns them. A log is kept until its
-// retry delay has passed, so that the delay still applies if the log is wanted again.
+// prune removes and returns the idle logs that no longer need relaying. A log stays until its retry delay has passed,
+// so that adding it again cannot skip the delay.
 func (t relaySchedule) prune(wanted []position.RelayRequest, now time.Time) (removed []crdt.Origin) {
 	for log, turn := range t {
 		idle := !turn.readInProgress && !now.Before(turn.nextReadAt)

@@ -53,17 +53,14 @@ func (a *Applier) runSession(ctx context.Context) error {
 	}
 }
 
-// checkIdleStream diagnoses a stream that has delivered nothing for a while, and returns the stream's last known
-// sequence number.
-//
-// It returns errStreamStalled if the stream is known to hold entries, up to knownLast, that it has not delivered.
-// Another reader may have consumed them. It returns errStreamBehind if the peer has reported log entries that are
-// neither stored here nor in the stream.
+// checkIdleStream finds out why a stream delivers nothing, and returns the stream's last known sequence number. It
+// returns errStreamStalled if the stream holds entries that it has not delivered. It returns errStreamBehind if the
+// peer has written entries that are neither in the stream nor stored here.
 func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uint64) (uint64, error) {
 	if at.seq < knownLast {
 		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStreamStalled, knownLast, at.seq)
 	}
-	head := a.cfg.ReportedLogHead(a.cfg.Peer) // read before the stream's state, so that entries written in between do not count as missing
+	head := a.cfg.ReportedLogHead(a.cfg.Peer) // read this first, or an entry written during the check would seem missing from the stream
 	if storedTail(a.sink, head.Origin).seq >= head.Seq {
 		return knownLast, nil
 	}
@@ -74,11 +71,9 @@ func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uin
 	return state.LastSeq, err
 }
 
-// catchUpToStreamStart returns the log position after which to read the stream. It first fetches over HTTP the entries
-// that the stream has purged, or has twice failed to deliver.
-//
-// If that fetch fails and the stream belongs to an earlier epoch of the peer, the error is errStreamBehind. The caller
-// then reads the peer's current log over HTTP.
+// catchUpToStreamStart fetches over HTTP the entries that the stream has purged, or has twice failed to deliver. It
+// returns the position from which the stream can continue. If the fetch fails and the stream is from an earlier epoch,
+// it returns errStreamBehind, so that the caller reads the current log over HTTP.
 func (a *Applier) catchUpToStreamStart(ctx context.Context, state stream.State) (logTail, error) {
 	at := storedTail(a.sink, state.Origin)
 	wrong := a.lastStreamFault.seq == at.seq+1 && a.lastStreamFault.consecutiveFailures > 1
@@ -121,8 +116,8 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b entryBatch)
 		}
 		if last.Seq == 0 {
 			received = a.sink.BeginDelivery()
-			// Drop the message if the connection has failed meanwhile. The peer may have restarted, and this region may
-			// already have confirmed to the peer how many of its entries are stored here.
+			// Drop the message if the connection has failed. The peer may have restarted and asked how much of its log
+			// is stored here. Storing another entry now would make this region's response wrong.
 			if err := s.Err(); err != nil {
 				return region.EncodedEntry{}, err
 			}

@@ -11,7 +11,7 @@ type growthWindow struct {
 	sizes []int64
 }
 
-// recordAndGetRate records a measurement, and returns the growth per second over the window. It returns 0 for the first measurement.
+// recordAndGetRate records a size, and returns the growth per second over the window, or 0 for the first sample.
 func (g *growthWindow) recordAndGetRate(at time.Time, size int64) float64 {
 	g.times, g.sizes = append(g.times, at), append(g.sizes, size)
 	if len(g.times) > maxGrowthSamples {

@@ -13,8 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// A peerLink is the connection to a peer, with the applier that reads the peer's log. The link to the witness has no
-// applier.
+// peerLink is the connection to a peer, and the applier that reads the peer's log. The witness needs no applier.
 type peerLink struct {
 	Peer
 	endpoint  streamEndpoint

@@ -71,7 +71,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 	n.topology.Store(next)
 	n.retireLinks(slices.DeleteFunc(slices.Clone(was), func(l *peerLink) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {
-		n.registry.MustRegister(l.metrics) // must follow retireLinks, which unregisters the identically named metrics of a replaced link
+		n.registry.MustRegister(l.metrics) // only now that the replaced links have unregistered their metrics, which have the same names
 	}
 	if !reflect.DeepEqual(next.StartupSettings(n.cfg.Region), n.cfg.Topology.StartupSettings(n.cfg.Region)) {
 		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")

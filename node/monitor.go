@@ -99,9 +99,8 @@ func (k *monitor) logTopologyMismatch() {
 	k.loggedTopologyMismatch = now
 }
 
-// runRound runs one iteration of the maintenance loop. It saves the time up to which each region's writes are applied,
-// and the peers' progress if that has changed. If full is true, it also measures storage and aborts abandoned handle
-// reservations. It continues after an error, and returns all errors.
+// runMaintenanceRound saves the write watermarks and the peers' progress. If withSlowTasks is true, it also measures
+// storage and aborts abandoned handle reservations. It continues after an error, and returns all errors.
 func (k *monitor) runRound(ctx context.Context, full bool) error {
 	errs := []error{k.saveCompletenessTimes(ctx)}
 	if full {
@@ -118,9 +117,8 @@ func (k *monitor) runRound(ctx context.Context, full bool) error {
 	return errors.Join(errs...)
 }
 
-// deletableLogEntries returns the log entries that all registered peers have applied, and whether the logs exceed their size
-// limit. It implements gc.Retention.DeletableEntries. The entries advance only after the peers' state is saved, so that a
-// peer's de-registration is recorded before entries that it needs are deleted.
+// deletableLogEntries returns the log entries that all registered peers have applied. It uses the peers' last saved
+// state, so that a peer's de-registration is durable before entries that the peer needs are deleted.
 func (k *monitor) deletableLogEntries() (entries crdt.Vector, full bool) {
 	var size, limit int64
 	for _, store := range k.space.Load().stores {
@@ -141,8 +139,8 @@ func (k *monitor) saveCompletenessTimes(ctx context.Context) error {
 	return k.node.store.SaveCompleteness(ctx, view.Completeness())
 }
 
-// capturePeersIfSaveDue reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
-// when a log has grown, when a peer has reported progress, after a failure, and at least once a minute.
+// snapshotPeerProgressIfSaveDue copies the peers' progress to k.savedPeers and returns true if a save is due. A save is
+// due after any progress, after a failure, and at least once a minute.
 func (k *monitor) capturePeersIfSaveDue() bool {
 	peers, local := k.currentPeerRows(), k.node.tracker.Local()
 	if !k.lastRoundFailed && local == k.localStateAtLastSave && slices.EqualFunc(peers, k.savedPeers, samePeerProgress) && time.Since(k.peersSavedAt) < time.Minute {
@@ -167,9 +165,8 @@ func samePeerProgress(now, saved store.Peer) bool {
 		maps.Equal(now.StoredUpTo, saved.StoredUpTo) && maps.Equal(now.AppliedUpTo, saved.AppliedUpTo)
 }
 
-// abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It does nothing
-// unless all registered peers are reachable: if this region was restored from a backup, a peer may have the batch's
-// commit.
+// abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It requires all
+// registered peers to be reachable, because after a restore only a peer may know that a batch has committed.
 func (k *monitor) abortAbandonedReservations(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().NewestAppliedFormat < format.Atomic || !view.AcknowledgedByAllRegisteredPeers() {

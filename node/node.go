@@ -56,7 +56,7 @@ type Node struct {
 	listener              net.Listener
 	api                   *api.API
 
-	peerLoadLock chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
+	peerLoadLock chan struct{} // guards loading the peers; a channel, because simulated time cannot advance while a goroutine waits on a Mutex
 	peersLoaded  bool
 }
 

@@ -50,7 +50,7 @@ func (n *Node) peerDialer() trust.Dial {
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, EntriesPerPartition: n.cfg.LogEntriesPerPartition,
-		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
+		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // keep partitions small, because retention can never drop a log's newest partition
 	})
 	return err
 }
@@ -71,7 +71,6 @@ func (n *Node) openWriter() {
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.ReadLog, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
-	// The garbage collector runs while the writer has a database session.
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
 	c.RunInBackground = func(ctx context.Context) {
 		if n.waitDatabaseOpen(ctx) {
@@ -169,7 +168,7 @@ func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error
 	}
 	n.tracker.SetPeerRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
-		// If the peer can read it, use at least the format that carries all deletion metadata (state.Lifecycle).
+		// Prefer a snapshot format that includes all deletion metadata, if the peer can read it.
 		if n.tracker.View().VoterReports()[peer].Format >= format.Deletion {
 			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}

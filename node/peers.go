@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// updateRegistrations de-registers peers that exceed a retention limit, and registers peers again that can resume from
-// the retained log.
+// updatePeerLogRetention stops retaining log entries for peers that exceed a retention limit. It resumes retention for
+// peers that can still catch up from the log.
 func (k *monitor) updateRegistrations(m *storageMeasurement) {
 	for _, p := range m.peers {
 		registered, why := m.shouldRetainLogsFor(k.node.cfg.Topology.Retention, p)
@@ -28,11 +28,9 @@ func (k *monitor) updateRegistrations(m *storageMeasurement) {
 	}
 }
 
-// shouldRetainLogsFor reports whether log entries should be retained for the peer p. If the peer exceeds a retention limit,
-// why describes the limit.
-//
-// A de-registered peer is registered again only below half of the byte limit. The margin is needed because its backlog
-// also shrinks without any progress, when entries that it needs are deleted.
+// shouldRetainLogsFor reports whether to retain log entries for peer p, and describes any exceeded limit. Once stopped,
+// retention resumes only below half of the byte limit. Without that margin it would flap, because deleting the entries
+// shrinks the peer's backlog.
 func (m *storageMeasurement) shouldRetainLogsFor(limits topology.Retention, p position.PeerState) (registered bool, why string) {
 	held := m.retainedBytesByPeer[p.Region]
 	switch {

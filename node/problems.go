@@ -18,7 +18,7 @@ func (n *Node) problems() []region.Problem {
 }
 
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
-// maxClockOffset. In a world of two, only the region that is ahead reports it.
+// maxClockOffset. With only two regions, the one whose clock is ahead reports the problem.
 func (n *Node) clockProblems() []region.Problem {
 	lead, direction := n.tracker.View().ClockAheadOfMedian(), "ahead of"
 	if lead.Abs() <= maxClockOffset {

@@ -25,12 +25,9 @@ const (
 	replayBatchSize                    = 256 // maximum number of entries per delivery to the writer
 )
 
-// replayStream copies entries of an earlier epoch from the region's own stream back into the database. After a database
-// restore, the stream may have their only copy, so this must run before the shipper replaces the stream. It retries
-// until every recoverable entry is stored, or ctx ends.
-//
-// Meanwhile peers read the current log from GET /log. The region serves no clients (I13), unless serveIfReplayBlocked
-// allows it.
+// replayStream recovers entries that a database restore has lost, by copying them back from the region's own stream. It
+// must run before the shipper replaces the stream, which may have their only copy. It retries until every recoverable
+// entry is stored, or ctx ends. Meanwhile the region normally serves no clients (I13).
 func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 	s := &streamReplay{node: n, log: n.stream.Log(own), currentLog: own}
 	wait, since := replayMinBackoff, time.Now()
@@ -56,8 +53,8 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 	}
 }
 
-// serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
-// unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
+// allowServingIfReplayBlocked lets the region serve clients if the recovery of lost entries from its stream is stuck.
+// Recovery is stuck if the stream stays unreadable, or if no reachable peer has the preceding entries.
 func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errNoPeerCanFillGap) {
 		n.tracker.MarkStreamReplayed(own, false)
@@ -98,8 +95,7 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 	return s.deliver(ctx, run)
 }
 
-// followsLastEntry reports whether the entry e directly follows the last entry of run, in the same log and checksum chain.
-// It is true if run is empty.
+// followsLastEntry reports whether e continues the log and checksum chain of entries, or entries is empty.
 func followsLastEntry(run []*region.Entry, e *region.Entry) bool {
 	if len(run) == 0 {
 		return true
@@ -133,6 +129,6 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 		return err
 	}
 	after, _ := s.node.writer.LastStoredEntry(log)
-	s.numRecovered += int(after - before) //nolint:gosec // a run's length
+	s.numRecovered += int(after - before) //nolint:gosec // at most one batch of entries, so it fits an int
 	return nil
 }

@@ -20,7 +20,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		return nil
 	}
 	since := time.Now()
-	var unused crdt.Origin // the latest log that was seen without entries; such a log is not expected to have a stream yet
+	var unused crdt.Origin // the latest log seen while it was empty; it is normal for that log to have no stream yet
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
 		// Wait until the writer has compared the stream with the database. Shipping could rebuild the stream from the
@@ -87,11 +87,11 @@ func (g rollbackGuardedLog) Recreate(ctx context.Context, first uint64) error {
 	return g.Log.Recreate(ctx, first)
 }
 
-// streamCheckTimeout bounds checkStreamForRollback. The writer blocks during the check, so the timeout must be shorter than the
-// stall after which the region counts as stale (I13).
+// streamCheckTimeout bounds the rollback check of the stream. The check blocks the writer, so it must end before the
+// blocked writer makes the region unready (I13).
 const streamCheckTimeout = 3 * time.Second
 
-// streamCheckPollInterval is how often runShipper polls whether the writer has called checkStreamForRollback.
+// streamCheckPollInterval is how often the shipper polls whether the stream has been checked for a rollback.
 const streamCheckPollInterval = 20 * time.Millisecond
 
 // checkStreamForRollback detects a database rollback by comparing the database with the stream that the previous process left

@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// A storageMeasurement holds the region's storage sizes and the peers' progress at one point in time.
+// storageMeasurement holds the region's storage sizes and the peers' progress at one point in time.
 type storageMeasurement struct {
 	ownLog                  crdt.Origin
 	stored                  crdt.Vector
@@ -135,7 +135,7 @@ func diskUsage(dir string) (region.StorageUsage, error) {
 	if err := syscall.Statfs(dir, &s); err != nil {
 		return region.StorageUsage{}, fmt.Errorf("measure the disk of %s: %w", dir, err)
 	}
-	free, block := int64(s.Bavail), int64(s.Bsize) //nolint:unconvert // differ by system
+	free, block := int64(s.Bavail), int64(s.Bsize) //nolint:unconvert // the field types differ between operating systems
 	used := (int64(s.Blocks) - int64(s.Bfree)) * block
 	return region.StorageUsage{
 		Name: "disk", Size: used, Unit: "bytes", Limit: used + free*block,
@@ -143,8 +143,7 @@ func diskUsage(dir string) (region.StorageUsage, error) {
 	}, nil
 }
 
-// spaceUsageOfLogs returns the total space used by the logs that the predicate belongs selects. name labels the result, as
-// "outbox" or "inbox".
+// spaceUsageOfLogs returns the total space used by the logs that includeLog selects, labelled with name.
 func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
 	limits := k.node.cfg.Topology.Retention
 	s := region.StorageUsage{
@@ -160,9 +159,8 @@ func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, belongs f
 	return s
 }
 
-// peerBlockingLogDeletion returns the registered peer that holds back the deletion of log entries most, by retained bytes. It
-// considers only the logs that the predicate belongs selects, and only peers that are behind the vector applied in one
-// of them. It returns "" if there is no such peer.
+// peerBlockingLogDeletion returns the lagging peer for which the most log bytes are retained, or "". A peer lags if it
+// is registered, and is behind the applied vector in a log that includeLog selects.
 func (m *storageMeasurement) peerBlockingLogDeletion(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
 	logs := slices.Collect(maps.Keys(applied))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {

@@ -25,7 +25,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockAheadOfMedian().Seconds(),
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
-		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // never null in JSON
+		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // empty slices, so that JSON has [] instead of null
 		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Disabled(), GC: n.gc.Status(), Problems: n.problems(),
 	}
 	local := view.Local()

@@ -37,7 +37,7 @@ func (s *Shipper) rebuildIntervalElapsed() bool {
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
 func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
 	switch {
-	case f == nil && tail.OverHalfFull: // the stream is large, so its size limit would evict the older entries again
+	case f == nil && tail.OverHalfFull: // do not add older entries to a large stream, because its size limit would evict them
 		return max(bounds.FirstRetained, tail.FirstSeq)
 	case f != nil && tail.Refilling && s.publishFailures > 0 && tail.LastEntry.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
 		half := (tail.LastEntry.Seq - tail.FirstSeq) / 2
@@ -47,8 +47,8 @@ func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds Bounds, f *stre
 	return bounds.FirstRetained
 }
 
-// rebuildStream replaces the stream with a new one that begins at the sequence number first, and returns the next
-// sequence number to publish. head is the last entry of the log. The defect f is nil if the old stream is healthy.
+// rebuildStream replaces the stream with a new one that begins at firstSeq, and returns the next sequence number to
+// publish. The defect f is nil if the old stream is healthy.
 func (s *Shipper) rebuildStream(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
 	s.rebuildReason = cmp.Or(s.rebuildReason, f) // keep the original defect, not one that a failed rebuild has caused
 	if err := s.checkOutboxNotRolledBack(ctx, head); err != nil {
@@ -69,9 +69,8 @@ func (s *Shipper) rebuildStream(ctx context.Context, first, head uint64, f *stre
 	return s.publish(ctx, first, records)
 }
 
-// checkOutboxNotRolledBack returns an error if the outbox ends before the sequence number head. That happens when the
-// database was restored from a backup while this process was running. The stream must then be kept, because it may have
-// the only copy of the later entries.
+// checkOutboxNotRolledBack returns an error if the outbox ends before expectedHeadSeq, as it does after a database
+// restore. The stream must then be kept, because it may have the only copy of the later entries.
 func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, head uint64) error {
 	if head == 0 {
 		return nil

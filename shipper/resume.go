@@ -13,7 +13,7 @@ import (
 type streamDefect struct{ cause, description string }
 
 // checkAndRepairStream checks the stream, rebuilds it if necessary, and returns the next sequence number to publish.
-// suspect is the sequence number of an entry that a peer failed to receive, or 0.
+// suspectSeq identifies an entry that a peer failed to receive, or is 0.
 func (s *Shipper) checkAndRepairStream(ctx context.Context, suspect uint64) (uint64, error) {
 	tail, err := s.log.Stream.Tail(ctx)
 	if err != nil {
@@ -45,12 +45,12 @@ func (s *Shipper) checkAndRepairStream(ctx context.Context, suspect uint64) (uin
 		return s.rebuildStream(ctx, bounds.FirstRetained, bounds.Head, nil)
 	}
 	s.diskErasure.setOldestOnDisk(s.log.Origin, tail.FirstSeqAtCreation)
-	s.logRebuild(tail.NextSeq, bounds.Head) // report an earlier rebuild that succeeded although JetStream's response was lost
+	s.logRebuild(tail.NextSeq, bounds.Head) // a rebuild that seemed to fail may have succeeded; if so, log it now
 	return tail.NextSeq, nil
 }
 
 // findStreamDefect spot-checks the stream, and returns the first defect found, or nil. It reads the last entry, the
-// entry that each peer needs next, and the entry whose sequence number is suspect.
+// entry that each peer needs next, and the entry at suspectSeq.
 func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds Bounds, suspect uint64) (*streamDefect, error) {
 	switch {
 	case tail.NextSeq == 0:
@@ -84,9 +84,8 @@ func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds
 	return nil, nil
 }
 
-// lacksOldestEntries reports whether the stream lacks the oldest entries of the outbox although it has space for them,
-// for example after a purge. This matters because a database that is restored from a backup replays the stream to
-// recover its later writes.
+// lacksOldestEntries reports whether the stream lacks the outbox's oldest entries although it has space for them. The
+// stream should hold them, because a restored database recovers its lost writes from the stream.
 func lacksOldestEntries(tail stream.Tail, bounds Bounds) bool {
 	if tail.LastEntry.Seq == 0 {
 		return tail.NextSeq > bounds.FirstRetained
@@ -104,11 +103,9 @@ func emptyStreamDefect(tail stream.Tail, bounds Bounds) *streamDefect {
 	return &streamDefect{causeStreamEmptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.NextSeq, bounds.FirstRetained, bounds.Head)}
 }
 
-// truncatedStreamDefect returns a defect if the stream has lost its newest entries, which shows when a peer has stored
-// entries beyond the stream's end.
-//
-// next is the first unpublished sequence number, or 0 if unknown. Unpublished entries are ignored, because a peer may
-// have read them over HTTP.
+// truncatedStreamDefect returns a defect if a peer stores published entries beyond the stream's end, so the stream must
+// have lost them. Unpublished entries do not count, because peers can also read over HTTP. nextUnpublishedSeq is 0 if
+// unknown.
 func truncatedStreamDefect(tail stream.Tail, bounds Bounds, next uint64) *streamDefect {
 	held := bounds.Head
 	if next > 0 {
@@ -122,9 +119,8 @@ func truncatedStreamDefect(tail stream.Tail, bounds Bounds, next uint64) *stream
 	return nil
 }
 
-// compareWithOutbox returns a defect if the stream's entry r differs from the same entry in the outbox. An entry that
-// the outbox lacks is a defect only if it is the stream's last, because retention deletes older entries from the
-// outbox.
+// compareWithOutbox returns a defect if the stream's entry r differs from its copy in the outbox. Only the stream's
+// last entry must have a copy, because retention deletes older ones.
 func (s *Shipper) compareWithOutbox(ctx context.Context, tail stream.Tail, bounds Bounds, r region.EncodedEntry) (*streamDefect, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {

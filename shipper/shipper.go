@@ -33,7 +33,7 @@ type Shipper struct {
 	backoff           time.Duration
 
 	trimFailed           bool      // the last attempt to delete old entries has failed
-	oldestSeqFittingDisk uint64    // where the stream was made to begin after a rebuild last ran out of disk space
+	oldestSeqFittingDisk uint64    // the first sequence number of the shortened stream that was built when the disk was last full
 	lastRebuild          time.Time // when the stream was last replaced
 }
 

@@ -13,7 +13,7 @@ import (
 // may still be on disk, and the last entry that must be removed.
 type diskErasureState struct {
 	mu           sync.Mutex
-	oldestOnDisk region.Position // oldest log entry that the stream's files may still contain; they hold no other epoch's entries
+	oldestOnDisk region.Position // the oldest log entry that the stream's files may still contain
 	deleteUpTo   region.Position
 }
 

@@ -79,8 +79,8 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 	}
 }
 
-// tryDonors asks each of the given peers for a snapshot, in order, until one is installed. If all fail, this region
-// gives up its turn, so that peers that need a snapshot from this region can go first.
+// tryDonors asks each donor for a snapshot until one is installed. Regions install snapshots one at a time, so if all
+// donors fail, this region lets the others go first.
 func (s *Bootstrapper) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
 		err := s.fetchAndInstall(ctx, donor)
@@ -119,8 +119,7 @@ func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error 
 	if snap.Header.Donor != donor {
 		return fmt.Errorf("it is %s's: check the addresses of %s in topology.yaml", snap.Header.Donor, donor)
 	}
-	// A snapshot adds peers' entries to the database. Until it is installed, this region must not confirm to a
-	// restarted peer how much of that peer's log it stores.
+	// The snapshot will advance the stored log positions. Until then, do not confirm them to a restarted peer.
 	defer s.tracker.BeginDelivery()()
 	s.tracker.SetSnapshotDonor(donor)
 	if err := s.install(ctx, s.beginAttempt(donor, snap)); err != nil {

@@ -99,12 +99,11 @@ func (c *Election) assignmentFromTopology(v *view, a *region.Assignment) *region
 	return next
 }
 
-// reconfigurationComplete reports whether a reconfiguration can be finalized. A quorum and all required replicas must
-// have accepted the new assignment. Earlier handle claims must also be durable under it, or a new quorum could miss
-// them.
+// reconfigurationComplete reports whether a membership change can be finalized. A quorum and all required replicas must
+// have accepted it. They must also store all earlier handle claims, or a new quorum could miss a claim.
 //
-// The first elected assignment, or the first after a forced removal, needs every region to store the earlier claims,
-// because as few as two regions had each of them.
+// After the first election or a forced removal, every region must store the earlier claims, because each claim may have
+// had only two copies.
 func (c *Election) reconfigurationComplete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.votersMatching(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
@@ -159,8 +158,8 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 	for home, leader := range a.LeadersByHome {
 		to := c.chooseNextLeader(v, next, home, leader.Region)
 		if a.NeedsUnanimity && to != leader.Region {
-			// No failover during the switch to elected leaders: the region that topology.yaml names as the owner may
-			// not have accepted the assignment yet, and may still grant handles.
+			// Do not fail over while switching from fixed owners to elected leaders. The fixed owner may not know of
+			// the switch yet, and may still grant handles.
 			continue
 		}
 		if c.isEligible(to) && (to != leader.Region || v.processIDOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {

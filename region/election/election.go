@@ -40,12 +40,12 @@ type Election struct {
 	voteRevision       int64                   // revision of the stored vote; 0 if the vote must be read from the store again
 	nextVoteSaveAt     time.Time               // earliest time for another attempt after a failed save
 	voteLost           bool                    // the database has no vote, or an outdated one
-	dbRollbacksHandled uint64                  // number of database rollbacks for which loadVote has already discarded the vote
+	dbRollbacksHandled uint64                  // number of database rollbacks after which the Paxos vote has been discarded
 	ballot             region.Ballot           // ballot that this process is running as a proposer; zero if there is none
 	proposal           *region.Proposal        // value that this process proposes in its current ballot; nil until a quorum has promised
 	nextBallotAt       time.Time               // earliest time at which this process may start another ballot
-	voteRecoveryTarget crdt.Vector             // log entries to store before voting again, if the database lost its vote; nil until enough peers have reported
-	voteRecoveryPeers  regionSet               // peers whose reports voteRecoveryTarget was computed from
+	voteRecoveryTarget crdt.Vector             // log positions to store before voting again after the vote was lost; nil until known
+	voteRecoveryPeers  regionSet               // the peers to catch up with after the vote was lost
 	barrier            *reconfigurationBarrier // entries that must be replicated before the current membership change is complete
 	eligibleSince      map[string]time.Time    // for each eligible region, the time at which it became eligible
 	lastInTopologyAt   map[string]time.Time    // for each peer, an upper bound on the last time at which topology.yaml listed it
@@ -64,11 +64,11 @@ type Election struct {
 	canElectLeader    bool   // enough voters are reachable to elect a leader; true before the first step
 	hasSuccessor      bool   // another member is eligible to lead in place of this region
 	resignRequested   bool
-	terms             map[string]*term  // this process's latest leadership term, keyed by the home region of the handles led
-	endedTerms        map[string]uint64 // the latest term from which this process has resigned, keyed by the handles' home region
-	observedTerms     map[string]uint64 // the highest term found in stored handles that exceeded the leader's, keyed by their home region
+	terms             map[string]*term  // this process's latest leadership term for each region's share of the handles
+	endedTerms        map[string]uint64 // the latest term from which this process has resigned, for each region's share of the handles
+	observedTerms     map[string]uint64 // terms above the leader's own that were found in stored handles, by the handles' home region
 	leaseProbes       []leaseProbe
-	changed           chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
+	changed           chan struct{} // closed and replaced on each change, to wake waiting goroutines
 	wake              chan struct{} // signals Run to take a step now
 }
 
@@ -148,9 +148,8 @@ func (c *Election) step(ctx context.Context, v *view) {
 		v.vote = c.vote
 		next := c.stepAcceptor(v)
 		if next.Assignment != c.vote.Assignment {
-			// This region is about to accept a new assignment. While that is being saved, the old leader must not renew
-			// its lease with this region's old vote, so stop reporting the vote first. Then check again on fresh
-			// state, because the leader may have just renewed the lease.
+			// Stop reporting the old vote before accepting a new leader, so that the old leader cannot renew its lease
+			// with it. Then check again, because the lease may have just been renewed.
 			c.publishState(v, false)
 			c.refreshView(v)
 			next = c.stepAcceptor(v)

@@ -13,9 +13,8 @@ import (
 // Normally both regions are holders. If one becomes unreachable, the other removes it with the witness's vote. When the
 // region returns it is added again, and may lead once it has caught up.
 
-// durabilityRule defines which regions must store a claim or release of a handle before the leader acknowledges it. The
-// write must be durable under both the assignment that this region has accepted and the last one known to be chosen.
-// Both are needed because an accepted assignment can still lose to another Paxos proposal.
+// durabilityRule defines which regions must store a handle claim or release before it is acknowledged. It combines the
+// accepted and the last chosen leader assignment, because an accepted Paxos proposal can still lose.
 type durabilityRule struct{ acceptedAssignment, chosenAssignment *region.Assignment }
 
 func (r *durabilityRule) satisfiedBy(stores func(region string) bool) bool {
@@ -61,9 +60,8 @@ func (v *view) allHaveHandleWrites(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
-// requiredReplicaUnavailable reports whether another region that must store every handle claim is unreachable or ineligible. New
-// claims might then never become durable. The leaders therefore resign, so that one region can be elected as the only
-// required replica.
+// requiredReplicaUnavailable reports whether a peer that must store every handle claim is unreachable or ineligible.
+// Claims might then block forever, so the leaders resign to let an election drop that peer.
 func (c *Election) requiredReplicaUnavailable(v *view) bool {
 	a := v.vote.Assignment
 	return !a.NeedsUnanimity && slices.ContainsFunc(a.RequiredReplicas, func(name string) bool { return name != v.self && !c.isEligible(name) })

@@ -40,8 +40,7 @@ func (c *Election) Leader(name string) string {
 	return a.Leader(homeRegionOfHandle(a, name)).Region
 }
 
-// WaitLeaderChange waits until the named handle has a different leader, or until ctx ends. from is the region that led
-// it so far.
+// WaitLeaderChange waits until oldLeader no longer leads the named handle, or until ctx ends.
 func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
 	for {
 		c.mu.Lock()
@@ -69,9 +68,9 @@ func homeRegionOfHandle(a *region.Assignment, name string) string {
 // the request must call Confirm before it responds.
 type LeaseGuard struct {
 	Term uint64
-	// MustRewriteOldClaims is true if the leader took over without catching up with every member. A missing member may store an
-	// unacknowledged claim or release from an earlier term, which could override the leader's data when it is merged.
-	// So a claim from an earlier term must be written again in this term before a client sees it.
+	// MustRewriteOldClaims is true if a member was missing when this leader took over. That member may hold an
+	// unacknowledged write of an earlier term, which could later override a claim. Rewriting the claim in the current
+	// term prevents that, because the higher term wins.
 	MustRewriteOldClaims bool
 
 	election             *Election
@@ -123,11 +122,11 @@ func (c *Election) triggerStep() {
 	}
 }
 
-// Confirm waits until it is safe to send a response that depends on the log entry at position p:
+// Confirm waits until the leader may safely send a response that is based on the log entry at p. It requires that:
 //
-//   - A quorum stores the entry while following this leader, so every successor inherits it.
-//   - The leader holds its lease, so no successor has changed the handle since.
-//   - The database was not replaced during the request, so the result does not come from rolled-back rows.
+//   - A quorum of this leader's followers stores the entry, so every later leader inherits it.
+//   - The lease is valid, so no other leader can have made the response stale.
+//   - The database was not rolled back during the request.
 func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {

@@ -22,11 +22,9 @@ func (c *Election) Resign(ctx context.Context) {
 // leaveTimeout is how long a region that is being decommissioned waits for a ballot that may never succeed.
 const leaveTimeout = 30 * time.Second
 
-// Leave is like Resign, for a region that is being removed permanently. world is the new membership. Leave waits until
-// the remaining voters have a quorum without this region.
-//
-// It returns earlier if too few voters remain to ever form a quorum. It also does if an operator has forced the change
-// by raising the generation in topology.yaml, because that needs no quorum of the old members.
+// Leave resigns this region's leadership permanently, and waits until the remaining voters have a quorum without it. It
+// does not wait if too few voters remain for a quorum. Nor does it wait if an operator has forced the removal, which
+// needs no quorum of the old members.
 func (c *Election) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
 	lastPossible := begun // last time at which a quorum still seemed possible
@@ -52,18 +50,15 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		if !a.HasLeaders() || world.Generation > a.TopologyGeneration || v.lacksMajority() {
 			return true
 		}
-		// Stay while the regions may be about to vote on an earlier change of topology.yaml, because they would need
-		// this region's vote. Their status reports can take 2 s to show that they have the new file.
+		// Stay if an earlier change of topology.yaml may still need this region's vote. The peers can take 2 s to
+		// report that they have loaded that change.
 		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveHandleWrites(a))
 		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
 	})
 }
 
-// quorumNeedsRemovedPeer reports whether the election is stuck on a peer that is also being removed, and that is unreachable
-// or not voting. world is the new membership.
-//
-// voting says whether this region has loaded its stored vote. If not, any such peer counts, because recovering a lost
-// vote may take a status report from every peer.
+// quorumNeedsRemovedPeer reports whether the election is blocked by a peer that is being removed and no longer votes.
+// If voteLoaded is false, any such peer blocks it, because recovering a lost vote may need every peer.
 func (v *view) quorumNeedsRemovedPeer(world region.World, voting bool) bool {
 	gone := func(name string) bool {
 		return name != v.self && !isVoterIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
@@ -91,9 +86,8 @@ func (v *view) lacksMajority() bool {
 	})
 }
 
-// canLeaveQuorum reports whether this region may stop voting under the assignment a. It may if a majority of the
-// members is reachable and remains in the new membership world. It also may if too few remain to ever form a majority,
-// because waiting would not help.
+// canLeaveQuorum reports whether this region may stop voting. It may if a reachable majority of the members remains in
+// newMembership. It also may if too few remain for any majority, because waiting would not help.
 func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
 	remains := func(name string) bool { return isVoterIn(world, name) }
 	return !a.HasQuorum(remains) || a.HasQuorum(func(name string) bool { return remains(name) && v.reachable(name) })

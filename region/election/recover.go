@@ -70,13 +70,12 @@ func (v *view) peerSawLaterPromise(vote region.Vote) bool {
 	return v.anyPeer(func(p position.VoterReport) bool { return p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 })
 }
 
-// recoverVote rebuilds a lost Paxos vote from the highest promised and accepted ballots that the peers report. It
-// reports whether the region may vote again, which needs both of these:
+// recoverVote rebuilds a lost Paxos vote from the highest ballots that the peers report. It reports whether the region
+// may vote again.
 //
-//   - No chosen assignment can be missed. Either the peers that report a vote intersect every quorum that this region
-//     may have been part of, or all peers have responded and none withholds a vote.
-//   - The region stores every log entry that those peers store, because its lost database may have counted towards the
-//     quorum for a handle claim.
+// The voting peers must intersect every earlier quorum, so that no chosen value is missed. Alternatively, all peers
+// must respond without withholding a vote. The region must also copy those peers' log entries, because its lost
+// database may have counted as a replica of them.
 func (c *Election) recoverVote(v *view, vote *region.Vote) bool {
 	responders, voters, withheld := regionSet{}, regionSet{}, false
 	for name, p := range v.Peers {

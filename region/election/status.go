@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// diagnoseAvailability returns why this region cannot serve claims of handles (unique names) now, or "" if it can. canElectLeader says
-// whether enough voters are reachable for an election to resolve the problem.
+// diagnoseAvailability returns why this region cannot serve claims of handles (unique names) now, or "" if it can.
+// canElect says whether enough voters are reachable to elect a leader.
 func (c *Election) diagnoseAvailability(v *view) (why string, canElect bool) {
 	a := v.vote.Assignment
 	if !c.mayVote {
@@ -35,14 +35,13 @@ func (c *Election) diagnoseAvailability(v *view) (why string, canElect bool) {
 	return "", true
 }
 
-// noPeerTimedOut reports whether no peer has gone without a status report for position.FailoverTimeout. For a peer that
-// has never reported, the time counts from the start of this process.
+// noPeerTimedOut reports whether every peer has reported within position.FailoverTimeout. The start of this process
+// counts as a report.
 func (v *view) noPeerTimedOut() bool {
 	return !v.anyPeer(func(p position.VoterReport) bool { return p.SinceReport >= position.FailoverTimeout })
 }
 
-// termIsOpen reports whether this process has caught up as the given leader for the handles of the region home, and has
-// not ended that term.
+// isServingTerm reports whether this process has caught up for the given leadership term, and has not ended it.
 func (c *Election) termIsOpen(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -75,8 +74,7 @@ func (c *Election) OwnedShards() string {
 	return strings.Join(owned, ",")
 }
 
-// HomeRegionStatuses returns one status for each home region, sorted by name. A status has the handle shards that topology.yaml
-// gives to that region, the region that currently owns them, and that owner's term.
+// HomeRegionStatuses returns the current owner and term of each region's share of the handles, sorted by region.
 func (c *Election) HomeRegionStatuses() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.View().World().ShardsByHome

@@ -17,7 +17,7 @@ import (
 type term struct {
 	leader               region.Leader
 	catchUpTarget        crdt.Vector   // log entries to apply before serving as leader; nil until a quorum follows this leader
-	catchUpPeers         regionSet     // followers whose reports catchUpTarget was computed from
+	catchUpPeers         regionSet     // the followers with which the new leader must catch up
 	openForRequests      bool          // the leader has caught up and may serve requests
 	mustRewriteOldClaims bool          // whether claims from earlier terms must be written again, because a member was missing at the takeover
 	resigningSince       time.Time     // when the leader began to resign and stopped admitting requests; zero before that
@@ -27,15 +27,14 @@ type term struct {
 	leaseStartSinceBoot  time.Duration // the start of the lease on the boot clock, which keeps running during a suspend
 }
 
-// A leaseProbe is a heartbeat that asks the members to confirm the leader, in order to renew its lease. Its send time is
-// also recorded on the boot clock, which keeps running during a suspend.
+// leaseProbe is a heartbeat with which a leader renews its lease. Its send time is also recorded on the boot clock,
+// which keeps running during a suspend.
 type leaseProbe struct {
 	position.Probe
 	sentSinceBoot time.Duration
 }
 
-// getOrCreateTerm returns the state of the given leader's term for the handles of the region home, and creates it if necessary.
-// The caller must hold mu.
+// getOrCreateTerm returns the state of the given leader's term, creating it if necessary. The caller must hold mu.
 func (c *Election) getOrCreateTerm(home string, leader region.Leader) *term {
 	t := c.terms[home]
 	if t == nil || t.leader != leader {
@@ -48,9 +47,8 @@ func (c *Election) getOrCreateTerm(home string, leader region.Leader) *term {
 // drainTimeout is how long a resigning leader waits for requests in progress to finish.
 const drainTimeout = 500 * time.Millisecond
 
-// resign gives up the leadership for the handles of the region home, and reports whether the term has ended. It stops
-// admitting requests, and ends the term once they have drained or drainTimeout has passed. A term held by an earlier
-// process of this region counts as ended.
+// resign stops admitting requests to the leader's term, and reports whether the term has ended. It ends once the
+// requests have drained, or after drainTimeout. The term of an earlier process counts as ended.
 func (c *Election) resign(home string, leader region.Leader) bool {
 	if leader.ProcessID != c.cfg.ProcessID {
 		return true
@@ -104,7 +102,7 @@ func (c *Election) stepLeader(v *view) {
 			continue
 		}
 		if (c.ineligibleToLead || c.requiredReplicaUnavailable(v) || c.isResigning(home, leader)) && c.resign(home, leader) {
-			continue // The term has ended. Until then the lease is still renewed below, for requests in progress.
+			continue // The resignation is complete, so the lease needs no more renewals.
 		}
 		followers := v.votersMatching(func(o *region.Vote) bool { return o.Assignment.Leader(home) == leader })
 		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.reachable(name) })

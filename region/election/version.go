@@ -2,28 +2,24 @@ package election
 
 import "github.com/pangea-db/pangea/region"
 
-// ReportLaterTerm records that a handle was last written in a higher term than this leader's, so that the next election
-// picks a term above it.
-//
-// Usually another leader has simply taken over. But if all stored votes were lost while the data survived, term numbers
-// have restarted too low, and the handle cannot change until they are raised (I10).
+// ReportLaterTerm records that a stored handle has a higher term than this leader, so that the next election exceeds
+// that term. This matters when all votes were lost and term numbers have restarted. The handle would otherwise refuse
+// every write as stale (I10).
 func (s *LeaseGuard) ReportLaterTerm(term uint64) {
 	c := s.election
 	c.updateAndNotify(func() { c.observedTerms[s.homeRegion] = max(c.observedTerms[s.homeRegion], term) })
 	c.triggerStep()
 }
 
-// sawLaterTerm reports whether one of the handles of the region home was found to be written in a term higher than
-// leader.Term.
+// sawLaterTerm reports whether this leader has found a stored handle with a higher term than its own.
 func (c *Election) sawLaterTerm(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.observedTerms[home] > leader.Term
 }
 
-// nextAssignmentVersion returns the version number for the next leader assignment. It is higher than the version of the current
-// assignment a, which may be nil. It is also higher than every term known to have been used, because it becomes the
-// term of new leaders. That matters only after all stored votes were lost.
+// nextAssignmentVersion returns the version for the next leader assignment. The version becomes the new leaders' term,
+// so it exceeds both the current version and every known term. The current assignment may be nil.
 func (c *Election) nextAssignmentVersion(v *view, a *region.Assignment) uint64 {
 	var last uint64
 	if a != nil {

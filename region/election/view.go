@@ -46,9 +46,8 @@ func (s regionSet) containsAll(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return !s[name] })
 }
 
-// votersMatching returns the voters whose vote satisfies matches. It omits a voter if another reachable matching voter
-// knows it under a different process ID. The voter may then have restarted and lost its stored vote, so the old
-// process's vote must not count towards a quorum.
+// votersMatching returns the voters whose vote satisfies matches. It omits a voter if the other matching voters
+// disagree with this region about its process ID. That voter may have restarted and lost its vote.
 func (v *view) votersMatching(matches func(*region.Vote) bool) regionSet {
 	voters := regionSet{}
 	if matches(&v.vote) {
@@ -95,9 +94,8 @@ func (v *view) allHaveSameTopology() bool {
 	})
 }
 
-// quorumLostContact reports whether a quorum, counting this region, has had no status report for followerTimeout from
-// the region named by lost. If not, perhaps only one link is down, and the other members would refuse to replace that
-// region as leader.
+// quorumLostContactWith reports whether a quorum has had no report from the named region for followerTimeout. This
+// distinguishes a failed region from a single broken link.
 func (v *view) quorumLostContact(a *region.Assignment, lost string) bool {
 	return a.IsChosen(func(name string) bool {
 		if name == v.self {
@@ -118,9 +116,9 @@ const (
 	followerTimeout = 1200 * time.Millisecond
 )
 
-// mayReplaceLeader reports whether this region can accept a successor to leader without violating a lease. That is the
-// case if the leader has restarted, has resigned, has accepted a successor itself, or has not reported for
-// followerTimeout. For a leader that was removed from topology.yaml, the timeout counts from lastInTopologyAt.
+// mayReplaceLeader reports whether this region can accept a successor to leader without violating a lease. It can if
+// the leader has restarted, resigned, voted for a successor, or not reported for followerTimeout. For a leader that was
+// removed from topology.yaml, the timeout counts from lastListed.
 func (v *view) mayReplaceLeader(home string, leader region.Leader, lastListed time.Time) bool {
 	p, known := v.Peers[leader.Region]
 	switch {

@@ -44,9 +44,8 @@ func (c *Election) knownProposals(v *view) (all []region.Proposal) {
 	return all
 }
 
-// tryEndReplacedTerms reports whether this region may accept the assignment next in place of the current assignment a.
-// It may once none of the leaders being replaced can still hold a lease from this region. If this region is itself
-// being replaced, it begins to resign.
+// tryEndTermsOfReplacedLeaders reports whether all leaders that the next assignment replaces have lost their leases.
+// Only then may this region accept that assignment. If this region is one of those leaders, it begins to resign.
 func (c *Election) tryEndReplacedTerms(v *view, a, next *region.Assignment) bool {
 	all := true
 	for home, leader := range leadersOf(a) {

@@ -12,7 +12,7 @@ const (
 	// salesWindow is the minimum period over which a stock's recent sales are measured. While purchases keep arriving,
 	// the period is at most twice as long.
 	salesWindow = 5 * time.Second
-	// maxKeysPerCacheGeneration is the maximum number of stock keys in each of the two generations of the salesHistory cache.
+	// maxKeysPerCacheGeneration limits the stock keys in each of the sales cache's two generations.
 	maxKeysPerCacheGeneration = 2048
 )
 
@@ -38,8 +38,8 @@ func (d *salesHistory) fillRecentSales(key string, s *stockShares, now time.Time
 	}
 }
 
-// stockAtWindowStart returns an earlier sample of the stock with the given key, against which recent sales are measured. Once per
-// salesWindow, it saves the current value stock as a new sample.
+// stockAtWindowStart returns the earlier sample of a stock against which recent sales are measured. It takes a new
+// sample once per salesWindow.
 func (d *salesHistory) stockAtWindowStart(key string, stock crdt.Stock, now time.Time) crdt.Stock {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -16,9 +16,8 @@ const (
 	transferTimeout = 2 * time.Second
 	// retryDelay is the pause after a transfer request that yielded no units.
 	retryDelay = 50 * time.Millisecond
-	// maxExcessQueuedPurchases is how many more purchases may queue for a stock once the queued purchases already need all obtainable
-	// units. The extra purchases can still succeed, because units are not reserved and earlier purchases may be
-	// cancelled.
+	// maxExcessQueuedPurchases limits the purchases that may queue beyond the available units of a stock. They can
+	// still succeed if earlier purchases are cancelled.
 	maxExcessQueuedPurchases = 64
 )
 
@@ -31,8 +30,8 @@ type purchaseQueue struct {
 	changed                   chan struct{}                    // closed and replaced when a request fails or finishes
 }
 
-// pendingTransfer is a transfer request in progress. Both fields are cumulative totals of the units transferred from
-// the donor's account to the local account, so they remain correct when the transfer is applied.
+// pendingTransfer is a request in progress for units of a peer's stock. Its fields are running totals over all
+// transfers from that peer, so they need no update when units arrive.
 type pendingTransfer struct {
 	expectedTotalUnits int64  // total units received from the donor once this transfer arrives; 0 if the request yielded nothing
 	maxTotalUnits      *int64 // units that the donor has already sent plus those that it still holds; nil until it reports them
@@ -60,8 +59,7 @@ func (r *Manager) dropIfIdle(q *purchaseQueue) {
 	}
 }
 
-// enqueuePurchase adds a purchase of want units to the queue of the stock key. It returns false if the queue is full: the
-// queued purchases need all obtainable units, and maxExcessQueuedPurchases further purchases are already waiting.
+// enqueuePurchase queues a purchase that waits for units of a stock. It returns false if the queue is full.
 func (r *Manager) enqueuePurchase(key string, want int64, s stockShares) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -73,9 +71,8 @@ func (r *Manager) enqueuePurchase(key string, want int64, s stockShares) bool {
 	return true
 }
 
-// obtainableUnits returns how many units the queued purchases can obtain from this region and its reachable peers. It
-// uses the amount that a peer has stated in a response, if any, because the local replica can be far behind after a
-// partition.
+// obtainableUnits returns how many units this region and its reachable peers can supply. It prefers a peer's own
+// response to the local replica, which can be far behind after a partition.
 func (q *purchaseQueue) obtainableUnits(s stockShares) int64 {
 	n := s.own.units
 	for _, d := range s.peers {

@@ -42,8 +42,7 @@ func (r *Manager) readShares(ctx context.Context, key string) stockShares {
 	return s
 }
 
-// needsTransfer reports whether this region holds too few units for a purchase of want units, and reachable peers hold
-// the remainder.
+// needsTransfer reports whether this region has too few units for a purchase, and reachable peers hold the rest.
 func (s stockShares) needsTransfer(want int64) bool {
 	return s.own.units < want && want <= s.totalUnits
 }
@@ -65,20 +64,18 @@ func chooseDonors(lacking int64, near []stockShare) iter.Seq2[stockShare, int64]
 	}
 }
 
-// salesRateSmoothingCount smooths the estimate of sales rates, because a few sales predict little. Each region is treated as
-// having served this many additional purchases of the same size as the current purchase.
+// salesRateSmoothingPurchases is the number of imaginary purchases added to each region's recent sales, so that a few
+// real sales cannot skew the estimated rate.
 const salesRateSmoothingCount = 8
 
-// sellsOutLaterThan reports whether a peer's share of a stock will last clearly longer than this region's share own, at recent
-// sales rates. It must last an eighth longer if both regions sell a lot, and four times as long if they sell little.
-// The margin keeps units from moving back and forth.
+// sellsOutLaterThan reports whether a peer's share will last clearly longer than localShare at recent sales rates. The
+// margin keeps units from moving back and forth. It grows from 9/8 to 4 times as sales become sparse.
 func (d stockShare) sellsOutLaterThan(own stockShare, take int64) bool {
 	assumed := salesRateSmoothingCount * float64(take)
 	return d.units > 1 && float64(d.units)*(float64(own.recentSales)+assumed) > float64(own.units)*(float64(d.recentSales)*9/8+4*assumed)
 }
 
-// surplusUnits returns how many units must move from a peer's share of a stock to this region's share own, so that both sell
-// out at the same time. The result is at least 1.
+// surplusUnits returns how many units a peer must transfer here so that both sell out together, and at least 1.
 func (d stockShare) surplusUnits(own stockShare, take int64) int64 {
 	assumed := salesRateSmoothingCount * float64(take)
 	part := (float64(own.recentSales) + assumed) / (float64(own.recentSales+d.recentSales) + 2*assumed)

@@ -46,7 +46,7 @@ func (h *Handles) tryCommitBatch(ctx context.Context, id region.BatchID, batch r
 	if err = h.reserveAll(ctx, id, names, peers.Timeout); err == nil {
 		attachReservations(batch.BatchWrites, names)
 		result, err = h.deps.Writer.Do(ctx, batch)
-	} else if batch.Idempotency.Key != "" { // the batch may be a retry: the writer then returns the saved result, and otherwise commits nothing
+	} else if batch.Idempotency.Key != "" { // an earlier attempt may have committed, so ask the writer for its saved result
 		if earlier, why := h.deps.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
 			result, err = earlier, why
 		}
@@ -108,9 +108,8 @@ func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
 	h.deps.Writer.DoAll(ctx, writes)
 }
 
-// waitReplicated waits until the loss of a region cannot undo the batch's entry, and then briefly until the owners have
-// applied it. The second wait may time out safely: an owner that still finds the reservation asks this region for the
-// outcome.
+// waitReplicated waits until the batch's log entry can survive the loss of a region. It then waits briefly for the
+// handles' owners to apply the entry. That wait may time out, because an owner can ask for the outcome later.
 func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, names []*batchHandle, peers AckOptions) error {
 	if err := h.policy().waitDurable(ctx, entry, peers); err != nil {
 		return err

@@ -61,7 +61,7 @@ func (n *batchHandle) alreadyTransferred() bool {
 	return n.denied() && n.Release && n.finalClaimant != "" && n.Holder == n.finalClaimant
 }
 
-// refusedLineIndex returns the index of the write in the batch that is reported as failed if this handle cannot be reserved.
+// refusedLineIndex returns the index of the batch's write to blame if this handle cannot be reserved.
 func (n *batchHandle) refusedLineIndex() int {
 	if n.alreadyTransferred() {
 		return n.lastLineIndex
@@ -69,11 +69,9 @@ func (n *batchHandle) refusedLineIndex() int {
 	return n.firstLineIndex
 }
 
-// errorReportingOrder orders the failed handles of a batch. The client gets the error with the lowest rank: failed claims come
-// first, then transfers, then releases.
-//
-// The order helps a client that retries a batch that has already committed. A refused claim or transfer names the
-// current holder, which shows the client that its first attempt succeeded. A refused release does not.
+// errorRank selects the error to report when several handles of a batch fail. The lowest rank wins: claims, then
+// transfers, then releases. Errors of claims and transfers name the current holder, so a retrying client can see that
+// its first attempt succeeded.
 func (n *batchHandle) errorReportingOrder() int {
 	switch {
 	case !n.Release && n.denied():

@@ -30,7 +30,7 @@ func (f fixedOwnerPolicy) claimOrRelease(ctx context.Context, w region.Write, pe
 		return region.Result{}, err
 	}
 	result, err := f.deps.Writer.Do(ctx, w)
-	// The handle was last written in a higher term, from an election whose stored votes were lost. Retry with that
+	// The stored handle has a higher term than this region knows, because election state was lost. Retry with that
 	// term.
 	if later, ok := errors.AsType[*region.StaleTermError](err); ok && !f.deps.Election.UsesElectedLeaders() {
 		w.Handle.Term = later.Term

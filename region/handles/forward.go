@@ -55,11 +55,11 @@ type OwnerResponse struct {
 	Body   []byte
 }
 
-// forwardOutcome determines whether the owner's response is relayed to the client. A 503 has three cases:
+// forwardOutcome classifies the response to a forwarded request. A 503 depends on its cause:
 //
-//   - It concerns the client's minimum version or a reserved handle. It is relayed.
-//   - It says that the owner is unavailable. It is not relayed, because the client would blame this region.
-//   - It comes from a proxy, which may have delivered the request. The outcome is unknown.
+//   - A lagging replica or a reserved handle: the response is relayed to the client.
+//   - An unavailable owner: it is not relayed, because the client would think that this region is down.
+//   - A proxy's error: the outcome is unknown, because the request may have arrived.
 func (r OwnerResponse) forwardOutcome() string {
 	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
 		return outcomeUnavailable
@@ -191,7 +191,7 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 	reply := OwnerResponse{Status: resp.StatusCode, Header: resp.Header, Body: respBody}
 	outcome := reply.forwardOutcome()
 	if _, elected := h.policy().(electedOwnerPolicy); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
-		outcome = outcomeUnavailable // the handle has another owner by now, or an older build does not pass the request on
+		outcome = outcomeUnavailable // the request did not reach the handle's current owner
 	}
 	if outcome != outcomeRelayed {
 		err = fmt.Errorf("%s responded with %d: %s", hop, reply.Status, reply.Body)

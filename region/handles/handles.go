@@ -37,7 +37,7 @@ type Reader interface {
 	Handle(ctx context.Context, name string) (region.HandleState, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
-	// UnnormalizedHandleNames returns the other stored handle names whose normalized form (region.NormalizeHandleName) equals folded.
+	// UnnormalizedHandleNames returns the other stored spellings of a normalized handle name.
 	UnnormalizedHandleNames(folded string) []string
 }
 
@@ -99,7 +99,7 @@ type Election interface {
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 
-// Dependencies holds the dependencies of Handles.
+// Dependencies holds the components of the region that Handles calls.
 type Dependencies struct {
 	Election  Election // if nil, topology.yaml always names the owners
 	Writer    Writer
@@ -171,9 +171,8 @@ func (h *Handles) Get(ctx context.Context, name string, peers AckOptions) (regio
 	return h.retryWhileReserved(ctx, "", func(r ownershipPolicy) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
-// checkOwnershipPolicyUnchanged returns ErrNotAcknowledged if the regions have switched from fixed owners to elected leaders during
-// a request that has run for over a second. Such a request holds no lease, and another region may have been elected
-// meanwhile.
+// checkOwnershipPolicyUnchanged fails a request that began under fixed owners over a second ago, if leaders are now
+// elected. Such a request holds no lease, so another region may own its handle by now.
 func (h *Handles) checkOwnershipPolicyUnchanged(began ownershipPolicy, at time.Time) error {
 	_, now := h.policy().(electedOwnerPolicy)
 	if _, then := began.(fixedOwnerPolicy); then && now && time.Since(at) > time.Second {
@@ -218,9 +217,8 @@ func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, 
 	return result, err
 }
 
-// WaitToRetry reports whether a request that failed with err should be retried, and if so pauses briefly first. That is
-// the case if the request had no effect, an election can provide an owner, and less than Config.OwnerTimeout has
-// passed. since is the request's arrival time.
+// WaitToRetry pauses briefly and returns true if a failed request should be retried. The request must have had no
+// effect, and a new owner must be electable. Retries stop Config.OwnerTimeout after the request's arrival.
 func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) bool {
 	_, elected := h.policy().(electedOwnerPolicy)
 	_, reserved := errors.AsType[*region.Reservation](err)

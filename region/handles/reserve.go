@@ -48,7 +48,7 @@ const (
 	Free                 ReserveOutcome = "free"    // the handle has no claimant, so it cannot be released
 	ReservedByOtherBatch ReserveOutcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
 	Erased               ReserveOutcome = "erased"  // a data erasure in progress covers the handle's name or its claimant
-	Unavailable          ReserveOutcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
+	Unavailable          ReserveOutcome = "away"    // the region cannot act as the handle's owner now; any reservation that it wrote must not be used
 )
 
 // reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
@@ -88,8 +88,8 @@ func (n *batchHandle) setResult(a ReserveResult) {
 	}
 }
 
-// reserveAtOwner sends the request to one owner. A reservation does not change a handle's claimant, so an error has no
-// effect that clients can see, even if the request arrived.
+// reserveAtOwner asks one owning region to reserve handles. An unknown outcome is harmless, because a reservation does
+// not change who holds a handle.
 func (h *Handles) reserveAtOwner(ctx context.Context, owner string, request ReserveRequest, wait time.Duration) (response ReserveResponse, err error) {
 	if why := h.policy().whyOwnerUnknown(); why != "" {
 		return response, &UnavailableError{why}

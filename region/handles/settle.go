@@ -24,16 +24,14 @@ type SettleResponse struct {
 }
 
 const (
-	// batchCommitGrace is how long a running batch may take to commit before a reservation that blocks another request is
-	// aborted.
+	// batchCommitGrace is how long a batch may block another request before its reservation is aborted.
 	batchCommitGrace = time.Second
 	// reservationSettleTimeout bounds how long a request waits at the owner for reservations to be committed or aborted.
 	reservationSettleTimeout = 2500 * time.Millisecond
 )
 
-// retryWhileReserved calls op, and whenever op finds a reservation, resolves the reservation and calls op again. It
-// returns the reservation as the error if it cannot be resolved, and region.ErrContended if reservations keep appearing
-// for reservationSettleTimeout.
+// retryWhileReserved calls op until no batch's reservation blocks it, and resolves each reservation that does. An
+// unresolvable reservation is returned as the error. After reservationSettleTimeout it returns region.ErrContended.
 func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op func(ownershipPolicy) (region.Result, error)) (region.Result, error) {
 	for until, again := time.Now().Add(reservationSettleTimeout), false; ; again = true {
 		policy, begun := h.policy(), time.Now()

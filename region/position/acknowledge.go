@@ -8,10 +8,8 @@ import (
 
 // deliveryTracker tracks the batches of log entries that were received from peers and are not in the database yet.
 //
-// A region that restarts asks its peers how much of its log they store (I14). Each such request is a round. If a peer
-// responded while received entries were still on their way to its database, the restarted region could reuse the
-// sequence numbers of those entries. So this region acknowledges a new round only after all earlier deliveries have
-// ended.
+// A restarted peer asks how much of its log this region stores (I14). This region responds only after the earlier
+// batches are stored or refused. Otherwise the peer could reuse the sequence numbers in those batches.
 type deliveryTracker struct {
 	numBegun      uint64
 	inProgressIDs []uint64 // the serial numbers of the received batches of entries that are still being stored, ascending
@@ -39,18 +37,16 @@ func (v View) mayAcknowledgeRound(p *peer) bool {
 	return v.deliveries.allEndedUpTo(p.numDeliveriesBeforeRound)
 }
 
-// owesAcknowledgement reports whether this region should send a status report now, because a peer has asked for one (by
-// a new round or a probe) and is waiting.
+// owesAcknowledgement reports whether a peer is waiting for a status report that this region can send now.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
 		return !p.lastSeen.IsZero() && (p.acknowledgedRound != reportRoundOf(p.lastReport) && v.mayAcknowledgeRound(p) || p.echoedProbe != p.lastReport.LeadershipProbe)
 	})
 }
 
-// allAcknowledgedEachOther reports whether this region and the given peers have the same topology.yaml, and have all acknowledged
-// each other's latest requests for status reports. Peers that have never reported are skipped.
-//
-// If so, the reports are complete: no entry sent by an earlier process is still on its way into one of these databases.
+// allAcknowledgedEachOther reports whether this region and the given peers share one topology.yaml, and have exchanged
+// fresh status reports pairwise. If so, no entry sent before a restart is still waiting to be stored. Peers that have
+// never reported are skipped.
 func (v View) allAcknowledgedEachOther(peers []*peer) bool {
 	for _, q := range peers {
 		if q.lastSeen.IsZero() {
@@ -68,8 +64,8 @@ func (v View) allAcknowledgedEachOther(peers []*peer) bool {
 	return true
 }
 
-// hasAcknowledgedRound reports whether peer p has acknowledged the latest request of peer q for status reports. If p has
-// never received a report from q, the result is true only if this region cannot reach q either.
+// hasAcknowledgedReportRound reports whether peer p has responded to peer q's latest request for status reports. No
+// response is needed if q has never reached p, and is unreachable from here too.
 func (v View) hasAcknowledgedRound(p, q *peer) bool {
 	echo, received := p.lastReport.Echoes[q.name]
 	if !received {

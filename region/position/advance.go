@@ -18,7 +18,7 @@ func (t *Tracker) RecordCommit(l *LocalState) {
 	}
 	if w := l.World.Digest; w != "" && w != t.membership.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
 		// topology.yaml has changed since this database was last used, so other regions may have granted handles
-		// meanwhile. The first release stores no digest, and its databases are assumed to match.
+		// meanwhile. A database that has recorded no topology counts as unchanged.
 		t.membership.mayLackHandleDecisions = true
 	}
 	t.reportNow = t.reportNow || !l.MayDelayReport && (t.local == nil || remoteLogsAdvanced(t.local, l))
@@ -35,16 +35,15 @@ func (t *Tracker) RecordCommit(l *LocalState) {
 	}
 }
 
-// databaseLostData reports whether the database has lost log entries or its election vote between the earlier state was and the
-// current state is. A newly detected rollback counts as a loss, because it deletes the stored vote.
+// databaseLostData reports whether the database has lost log entries or its election vote between two states. A newly
+// detected rollback counts, because it deletes the vote.
 func databaseLostData(was, is *LocalState) bool {
 	older := is.RollbackSuspicion == region.SuspectRollback && (was.RollbackSuspicion != region.SuspectRollback || was.Origin != is.Origin)
 	return older || !is.Applied.Covers(was.Applied) || !is.Stored.Covers(was.Stored)
 }
 
-// handleDatabaseChange reacts to a rollback or a new epoch between the earlier database state was and the current state
-// is. If the database may have lost entries, the region asks its peers for fresh status reports and catches up again.
-// That request also makes the peers discard this region's earlier reports.
+// handleDatabaseChange reacts to a rollback or a new epoch. If the database may have lost entries, the region catches
+// up again, and the peers discard the positions that it reported earlier.
 func (t *Tracker) handleDatabaseChange(was, is *LocalState) {
 	if !is.Stored.Covers(was.Stored) || was.OwnLogState == recovery.Verified && is.OwnLogState != recovery.Verified || was.OwnLogState.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
@@ -90,9 +89,8 @@ func (t *Tracker) SetFirstRetained(floors crdt.Vector) {
 	t.firstRetained = floors
 }
 
-// MarkStreamReplayed records that the entries of earlier epochs were copied back from the region's stream into its database.
-// own is the region's current log. If complete is false, some entries are unavailable for now, and the region may serve
-// without them.
+// MarkStreamReplayed records that the entries of earlier epochs were copied from the region's stream back into its
+// database. If complete is false, some entries are unavailable for now, and the region may serve without them.
 func (t *Tracker) MarkStreamReplayed(own crdt.Origin, complete bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()

@@ -36,8 +36,7 @@ func (v View) membershipToReport() region.World {
 	return v.membership.world
 }
 
-// sameTopology reports whether p has the same topology.yaml as this region. The first release does not report its
-// topology, and is assumed to match.
+// sameTopology reports whether p has the same topology.yaml as this region. Old builds that report no topology match.
 func (v View) sameTopology(p *peer) bool {
 	return p.lastReport.WorldDigest == "" || p.lastReport.WorldDigest == v.membership.world.Digest
 }
@@ -72,7 +71,7 @@ func (v View) TopologyMismatch() string {
 	return "regions, shards, owners or pins in topology.yaml differ from those of " + strings.Join(peerNames(others), " and ")
 }
 
-// inContactWithSameTopology reports whether p is reachable, has acknowledged this process, and has the same topology.yaml.
+// inContactWithSameTopology reports whether p is reachable, has sent a fresh report, and has the same topology.yaml.
 func (v View) inContactWithSameTopology(p *peer) bool {
 	return v.reachable(p) && v.acknowledgedBy(p) && v.sameTopology(p)
 }
@@ -81,18 +80,14 @@ func (v View) inContactWithSameTopology(p *peer) bool {
 // It adds the report interval and the network delay to ReportTimeout.
 const isolationTimeout = ReportTimeout + reportInterval + 500*time.Millisecond
 
-// peersWithUnseenClaims returns the peers that may store claims or releases of handles that this region has not
-// seen.
+// peersWithUnseenClaims returns the peers that may store handle claims or releases that this region has not seen.
 //
-// Each claim or release is stored by two regions, so a single unreachable peer is left out if all of these hold:
-//
-//   - No other region was lost.
-//   - The peer has been isolated long enough to have stopped granting handles.
-//   - It is not the only peer. An only peer may have been reconfigured to run alone.
+// Every claim has two copies, so one unreachable peer is ignored if no other region was lost. That peer must have been
+// isolated long enough to stop granting handles. The only peer is never ignored, because it may now run alone.
 func (v View) peersWithUnseenClaims() []string {
 	gone, missing := len(v.local.World.RegionsRemovedIn(v.membership.world)), []*peer(nil)
-	// The membership is stored only once a second, so the database may have missed the previous one. Count the regions
-	// removed since that membership too.
+	// Two quick topology changes can leave the first one unsaved. So also count the regions that the last change
+	// removed.
 	if v.local.World.Digest != v.membership.world.Digest {
 		gone = max(gone, len(v.membership.previousWorld.RegionsRemovedIn(v.membership.world)))
 	}
@@ -131,9 +126,8 @@ func (v View) whyCannotOwnHandles() string {
 	return ""
 }
 
-// peersMayHaveTakenOver reports whether other regions may have taken over this region's handles (unique names). That is
-// possible if it is cut off from two or more peers, because granting a handle takes only an owner and one confirming
-// peer.
+// handlesMayHaveNewOwners reports whether this region is cut off from all peers, and has at least two. Two peers can
+// take over its handles (unique names), because a claim needs only two copies.
 func (v View) peersMayHaveTakenOver() bool { return len(v.peers) > 1 && v.Isolated() }
 
 // Isolated reports whether the region has registered peers, but none of them is both reporting and using the same
@@ -143,9 +137,8 @@ func (v View) Isolated() bool {
 	return len(registered) > 0 && !slices.ContainsFunc(registered, func(p *peer) bool { return v.isReporting(p) && v.sameTopology(p) })
 }
 
-// MembershipToStore returns the membership that the writer should store in the database. Normally that is the current
-// membership. For a region that is being removed, it is the membership of the remaining regions. The result is zero, so
-// that nothing is stored, while handle claims made under another topology.yaml may be missing here.
+// MembershipToStore returns the membership to save in the database. A leaving region saves the one without itself. The
+// result is zero, meaning save nothing, until the region has caught up after a change of topology.yaml.
 func (v View) MembershipToStore() region.World {
 	if !v.leavingSince.IsZero() {
 		return v.membershipAfterLeaving

@@ -36,8 +36,7 @@ func (c *peerClock) updateEstimate(r region.Report, self string, received time.T
 	c.estimatedTime, c.estimatedAt, c.rtt = theirs, time.Now(), rtt
 }
 
-// offsetFrom returns how far the peer's clock is ahead of another clock, or 0 if there is no estimate. The parameter
-// now is a reading of the other clock, and at is the monotonic time of that reading.
+// offsetFrom returns how far the peer's clock was ahead of otherClock at the given instant, or 0 if unknown.
 func (c *peerClock) offsetFrom(now, at time.Time) time.Duration {
 	if c.estimatedAt.IsZero() {
 		return 0
@@ -73,10 +72,8 @@ func (v View) ClockAheadOfMedian() time.Duration {
 // maxClockEstimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.
 const maxClockEstimateError = 50 * time.Millisecond
 
-// MedianClockTime returns the median of all regions' clocks, which determines when records expire.
-//
-// If the local clock is within maxClockEstimateError of the median, it returns the local time. This keeps measurement error
-// from making a record that has just expired look live to the next write.
+// MedianClockTime returns the median of all regions' clocks, which determines when records expire. It returns the local
+// time if that is within maxClockEstimateError, so that jitter in the estimate cannot revive an expired record.
 func (v View) MedianClockTime() time.Time {
 	if lead := v.ClockAheadOfMedian(); lead.Abs() > maxClockEstimateError {
 		return v.regionClockNow.Add(-lead)

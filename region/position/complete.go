@@ -8,11 +8,9 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// coversStampsBefore returns a cutoff time: the log head in r, a ready peer's status report, includes all of that peer's
-// writes with earlier timestamps. It returns zero if the peer has received no report from the region self.
-//
-// A write in progress got its timestamp after the last heartbeat of the peer's writer, which is at most ReportTimeout
-// old. The cutoff has passed on the clocks of both regions, so one fast clock cannot raise it.
+// reportTimestampWatermark returns a time such that a ready peer's report r includes all of its writes with earlier
+// timestamps, or zero if unknown. It subtracts ReportTimeout, the maximum age of a write still in progress. The time
+// has passed on both regions' clocks, so one fast clock cannot raise it.
 func coversStampsBefore(r region.Report, self string) time.Time {
 	asked := r.Echoes[self].SentAt
 	if asked.IsZero() {
@@ -21,11 +19,8 @@ func coversStampsBefore(r region.Report, self string) time.Time {
 	return earlierTime(asked, r.SentAt.Add(-ReportTimeout-readinessTTL))
 }
 
-// coversWritesBegunBefore returns a cutoff time on this region's monotonic clock: the last status report of the ready peer p
-// includes every write that the peer began earlier. It returns zero if the peer has received no report from this
-// region.
-//
-// The result is correct even if the peer's clock is set wrongly, because only intervals on that clock are used.
+// reportWriteStartWatermark returns a local time such that the ready peer's last report includes every write that the
+// peer began earlier, or zero if unknown. It uses only durations from the peer's clock, so skew does no harm.
 func (v View) coversWritesBegunBefore(p *peer) time.Time {
 	r, echo := &p.lastReport, p.lastReport.Echoes[v.self]
 	if p.reportMadeAfter.IsZero() || echo.SentAt.IsZero() {
@@ -61,8 +56,8 @@ func (v View) Completeness() region.WriteWatermarks {
 	return c
 }
 
-// ownWritesCompleteUntil returns the time of the writer's last heartbeat, or zero if the database may lack a write of
-// this region.
+// ownWriteWatermark returns the time up to which this region's own writes are all in its database: the writer's last
+// heartbeat. It returns zero if the database may have lost a write.
 func (v View) ownWritesCompleteUntil() time.Time {
 	l := v.local
 	lacks := func(p *peer) bool {

@@ -9,8 +9,7 @@ import (
 // connections to it. Until then it may still commit an atomic batch, so its reservations of handles must not be aborted
 // (I15).
 
-// linkStillOpenSentinel stands in for the count of deliveries at which the connection to a removed region was closed, while that
-// connection is still open.
+// linkStillOpenSentinel marks a removed region whose connection has not been closed yet.
 const linkStillOpenSentinel = math.MaxUint64
 
 // MarkLinkClosed records that the log of the named removed region is no longer read.
@@ -40,8 +39,8 @@ func (v View) logStillBeingRead(name string) bool {
 	return slices.Contains(v.decommissioningRegions(), name) || slices.ContainsFunc(v.peers, reads)
 }
 
-// FullyRemoved reports whether no region lists the named region in its topology.yaml or reads its log, and all of its
-// entries that any region stores are applied here.
+// FullyRemoved reports whether the named region's removal is complete. No region lists it or reads its log any more,
+// and all of its surviving entries are applied here.
 func (v View) FullyRemoved(name string) bool {
 	if v.local == nil || name == v.self || v.peer(name) != nil || v.logStillBeingRead(name) || v.registeredPeerMissing() {
 		return false

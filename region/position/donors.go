@@ -11,13 +11,10 @@ import (
 
 func (v View) snapshotPostponed() bool { return v.monotonicNow.Before(v.dataRecovery.GapSince) }
 
-// mayStopServing reports whether the region may stop serving clients in order to install a snapshot. Another region
-// must be serving, and must not be about to stop too.
+// mayStopServingForSnapshot reports whether the region may stop serving clients to install a snapshot. Another region
+// must keep serving, so regions that need a snapshot take turns in name order.
 //
-// Regions that need a snapshot at the same time go in name order, after a delay in which each learns of the others.
-//
-// If all reachable peers are being decommissioned, none of them needs to serve. They are waiting for this region to
-// take their data, so waiting for them would deadlock.
+// The exception is when all reachable peers are leaving. They wait for this region, so waiting for them would deadlock.
 func (v View) mayStopServing() bool {
 	reachable := v.peersWhere(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.lastReport.Leaving })

@@ -27,14 +27,11 @@ func (v View) knowsRegion(name string) bool {
 	})
 }
 
-// permanentlyGone reports whether the named region is not expected back, so that its logs have ended: it was removed
-// from topology.yaml or de-registered, and no region receives its reports.
+// regionPermanentlyGone reports whether the named region was removed or de-registered, and no region receives its
+// reports. The peers must confirm the absence, because this region could be the isolated one.
 //
-// A region that has de-registered all others may itself be the isolated one. So all registered peers must be reachable,
-// and at least one peer must confirm the absence.
-//
-// A region that the local topology.yaml does not list may be new rather than removed. It counts as gone only if every
-// reporting peer has the same file and has never received a report from it.
+// A region missing from the local topology.yaml could also be new. So the peers must have the same file, and must never
+// have received a report from that region.
 func (v View) permanentlyGone(name string) bool {
 	p := v.peer(name)
 	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registeredForRetention || v.reachable(p)) {
@@ -73,11 +70,8 @@ func (v View) currentLog(name string) crdt.Origin {
 	return crdt.Origin{}
 }
 
-// WithoutLostEntries returns the version vector vec without the entries that are lost: each log that has ended is capped at
-// the last entry that any region stores.
-//
-// It returns vec unchanged while such entries could still turn up: until all registered peers have exchanged fresh
-// status reports, and while a region is recovering entries from its stream.
+// WithoutLostEntries returns vec with each ended log capped at the last entry that any region stores. It returns vec
+// unchanged while more entries could still turn up, for example while a region replays its stream.
 func (v View) WithoutLostEntries(vec crdt.Vector) crdt.Vector {
 	peers := v.registeredPeers()
 	if v.streamReplayPending() || v.registeredPeerMissing() || !v.allAcknowledgedEachOther(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.lastReport.ReplayingOwnStream }) {
@@ -96,12 +90,9 @@ func (v View) WithoutLostEntries(vec crdt.Vector) crdt.Vector {
 // then the entry may still be in transit.
 const entryLossTimeout = 2 * ReportTimeout
 
-// LastRecoverableSeq caps seq at the last entry of log that is not permanently lost. since is when the caller learned of
-// entry seq. An entry is lost if all of these hold:
-//
-//   - Its log has ended, and no region still reads that log.
-//   - All regions, including de-registered ones, have been ready for entryLossTimeout.
-//   - No region stores the entry.
+// LastRecoverableSeq caps seq at the last entry of log that is not permanently lost. An entry is lost if no region
+// stores it, and its log has ended and is no longer read. All regions must also have been ready for entryLossTimeout.
+// learnedAt is when the caller learned of entry seq.
 func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, since time.Time) uint64 {
 	if !v.LogEnded(log) || v.logStillBeingRead(log.Region) || !v.allReadyLongEnough() || v.mayReferToUnreportedEpoch(crdt.Vector{log: seq}, since) {
 		return seq
@@ -109,9 +100,8 @@ func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, since time.Time) u
 	return min(seq, max(v.local.Stored[log], v.storedByPeers()[log]))
 }
 
-// mayReferToUnreportedEpoch reports whether the vector vec refers to an epoch that a peer may have begun after its last status
-// report. The parameter since is when vec was received. The epoch must not be treated as lost until a newer report also
-// lacks it.
+// mayReferToUnreportedEpoch reports whether vec names an epoch that a peer may have begun after its last status report.
+// The entries of such an epoch appear in no report yet, but must not be treated as lost.
 func (v View) mayReferToUnreportedEpoch(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return v.isReporting(p) && lastEpoch(p.name, vec) > p.lastReport.Origin.Epoch && p.reportMadeAfter.Before(since)

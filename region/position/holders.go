@@ -48,8 +48,7 @@ func (v View) storedByPeers() crdt.Vector {
 	return known
 }
 
-// storedOnlyByPeers returns the logs of which a reachable peer stores more than this region, each with the highest such
-// position. The result is usually nil, and then nothing is allocated.
+// positionsWherePeersAreAhead returns the reachable peers' highest stored positions that exceed this region's, or nil.
 func (v View) storedOnlyByPeers() (vec crdt.Vector) {
 	for _, p := range v.peers {
 		if !v.reachable(p) {
@@ -84,8 +83,7 @@ func (v View) capAtAvailableEntries(target crdt.Vector) crdt.Vector {
 	return VectorMin(target, can)
 }
 
-// needsRelay reports whether the entry of log with sequence number next must be fetched from a third region, because
-// the region that wrote it will not deliver it.
+// needsRelay reports whether entry nextSeq must be fetched from a third region, because its author will not send it.
 func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
 	p := v.peer(log.Region)
 	switch {

@@ -31,8 +31,7 @@ type catchUpProgress struct {
 	done          bool
 }
 
-// update marks the catch-up as done once this region has reached the positions that peer first reported. theirs and
-// ours are the current applied positions of the peer and of this region.
+// update marks the catch-up as done once this region has applied the positions that the peer first reported.
 func (e *catchUpProgress) update(peer string, theirs, ours crdt.Vector) {
 	if e.done {
 		return
@@ -48,9 +47,8 @@ func (e *catchUpProgress) update(peer string, theirs, ours crdt.Vector) {
 	}
 }
 
-// InitialSyncDone reports whether the region has applied every deletion whose tombstone its peers may have garbage-collected.
-// Until then it writes under an epoch marked as unsynced, so that deletions that it has not seen do not discard its
-// writes.
+// InitialSyncDone reports whether the region has applied every deletion whose tombstone its peers may have purged.
+// Until then its writes are marked as unsynced, which protects them from deletions that it has not seen.
 func (v View) InitialSyncDone() bool {
 	return v.CaughtUpSinceOpen() || v.local != nil && v.local.InitialSyncDone
 }
@@ -61,7 +59,6 @@ func (v View) CaughtUpWithReadyPeer() bool {
 	return v.CaughtUpSinceOpen() || v.initialSync.withReadyPeer.done
 }
 
-// CaughtUpSinceOpen reports whether the region has finished an initial sync with its peers since its database was opened. It
-// ignores the synced flag stored in the database, because that flag is wrong after an undetected restore. Status
-// reports carry this value, so that a wrong flag cannot mislead peers.
+// CaughtUpSinceOpen reports whether the region has caught up with its peers since its database was opened. Unlike
+// InitialSyncDone, it does not trust stored state, which is wrong after an undetected restore.
 func (v View) CaughtUpSinceOpen() bool { return len(v.peers) == 0 || v.initialSync.withSyncedPeer.done }

@@ -33,7 +33,7 @@ func (m *logHeadHistory) add(origin crdt.Origin, seq uint64, at time.Time) {
 	m.samples = append(m.samples, logHeadSample{origin, seq, at})
 }
 
-// samplesAfter returns the history from the first sample at which the log origin had grown past entry seq.
+// samplesAfter returns the samples taken after the given log grew past seq.
 func (m logHeadHistory) samplesAfter(origin crdt.Origin, seq uint64) logHeadHistory {
 	for len(m.samples) > 0 && (m.samples[0].origin != origin || m.samples[0].seq <= seq) {
 		m.samples = m.samples[1:]
@@ -41,7 +41,7 @@ func (m logHeadHistory) samplesAfter(origin crdt.Origin, seq uint64) logHeadHist
 	return m
 }
 
-// timeFirstExceeded returns when the log origin was first known to go beyond seq, or zero if it does not.
+// timeFirstExceeded returns when the given log was first seen to grow past seq, or zero if it has not.
 func (m logHeadHistory) timeFirstExceeded(origin crdt.Origin, seq uint64) time.Time {
 	if m = m.samplesAfter(origin, seq); len(m.samples) > 0 {
 		return m.samples[0].observedAt
@@ -87,7 +87,8 @@ func (v View) lagBehindLog(o crdt.Origin, head region.LogHead) region.Lag {
 	return v.adjustLagForUnreachablePeer(lag, p)
 }
 
-// adjustLagForUnreachablePeer adjusts lag for a peer p whose reports do not reach this region.
+// adjustLagForUnreachablePeer adds to lag a peer that still reaches p. If none does, the lag dates from the last
+// contact.
 func (v View) adjustLagForUnreachablePeer(lag region.Lag, p *peer) region.Lag {
 	if near := v.peersThatReach(p.name); len(near) > 0 {
 		lag.RelayPeer = near[0]

@@ -21,13 +21,13 @@ type LocalState struct {
 	AppliedEventCounts crdt.Vector                     // the number of events applied from each log; an entry may contain many events
 	Checksums          map[crdt.Origin]region.Checksum // for each log but the region's current one, the running checksum at its last stored entry
 	BlockedLogs        map[crdt.Origin]BlockedEntry
-	MissingDeps        crdt.Vector          // the entries on which waiting entries depend, and which are not stored here
+	MissingDeps        crdt.Vector          // the dependencies of unapplied entries that this region has not received yet
 	EntryDepsByRegion  map[string]EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
 
 	MayDelayReport      bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
-	LastEntryNeedingAck region.Position          // the last entry written here for which a client waits for a peer's acknowledgement
+	LastEntryNeedingAck region.Position          // the latest local entry whose client waits for replication to a peer
 	World               region.World             // the membership last stored in the database, used to detect a change of topology.yaml
-	NewestAppliedFormat format.Version           // the newest encoding version among the applied events; 0 if older than format.Deletion
+	NewestAppliedFormat format.Version           // the newest encoding version among the applied events; 0 for versions that predate deletions
 	DiskFull            bool                     // whether the database refuses writes because its disk is full
 	OwnLogState         recovery.State           // how far this region's own log has been checked for a rollback (I14)
 	InitialSyncDone     bool                     // whether the database has caught up once, and has shown no sign of a restore since

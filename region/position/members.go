@@ -116,9 +116,8 @@ func (t *Tracker) WhyCannotOwnHandles() string {
 	return v.whyCannotOwnHandles()
 }
 
-// BeginLeaving makes the region refuse writes, because topology.yaml no longer lists it. remaining is the membership without
-// this region. The writer stores that membership, so that a region that is added again later knows that other regions
-// have owned its handles meanwhile.
+// BeginLeaving makes the region refuse writes, because topology.yaml no longer lists it. The remaining membership is
+// saved, so that a region that rejoins knows that its handles have had other owners.
 func (t *Tracker) BeginLeaving(remaining region.World) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -126,11 +125,9 @@ func (t *Tracker) BeginLeaving(remaining region.World) {
 	t.wakeWaiters()
 }
 
-// WaitLogsHandedOver waits until a decommissioned region can exit without losing data. The region stops storing new entries, and
-// waits until the registered peers named in stay have every entry that it has.
-//
-// If ctx ends first, WaitLogsHandedOver returns ctx's error and the region resumes storing entries, because another membership
-// change may depend on that.
+// WaitLogsHandedOver waits until a leaving region can exit without losing data. The region stops storing new entries,
+// and waits until the registered peers in remainingRegions have all of its entries. If ctx ends first, it resumes
+// storing entries, which another membership change may need.
 func (t *Tracker) WaitLogsHandedOver(ctx context.Context, stay []string) error {
 	err := t.probePeersUntil(ctx, func() bool {
 		t.sharedState.Store(nil) // This callback modifies the tracker's state, so discard the copy cached for Views.

@@ -76,9 +76,8 @@ func reportedBallots(r *region.Report) (named [3]region.Ballot) {
 	return named
 }
 
-// acknowledgedSeq returns how much of this region's log the peer stores according to its status report r. It returns 0
-// if the reported checksum shows a different history. Peers that run the first release send no checksum, and are
-// trusted.
+// acknowledgedSeq returns how much of this region's log a peer stores according to its report r. It returns 0 if the
+// reported checksum does not match. Old builds send no checksum, and are trusted.
 func (t *Tracker) acknowledgedSeq(r region.Report) uint64 {
 	own := t.local.Origin
 	seq := r.Stored[own]

@@ -6,9 +6,8 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// PeerSurveyOfOwnLog returns what the peers have reported about this region's own logs, for rollback detection (I14). The local
-// database can reveal a rollback too, if it stores an entry that depends on a missing entry of this region. The result
-// then includes this region as if it were a peer.
+// PeerSurveyOfOwnLog returns what the peers know of this region's logs, for rollback detection (I14). This region is
+// listed too if a stored entry depends on one of its own entries that is missing.
 func (v View) PeerSurveyOfOwnLog() (s recovery.PeerSurvey) {
 	if v.local == nil {
 		return s
@@ -27,9 +26,8 @@ func (v View) PeerSurveyOfOwnLog() (s recovery.PeerSurvey) {
 	return s
 }
 
-// epochMayBeReused reports whether this database is new, and peer p already knew the current epoch number before this
-// process started. If so, a lost database of this region may have written entries under that epoch. Clients may have
-// seen their sequence numbers, so the numbers must not be used again.
+// epochMayBeReused reports whether this database is new, but peer p already knew its epoch number. A lost database may
+// then have used the same epoch, and its sequence numbers must not be used again.
 func (v View) epochMayBeReused(p *peer) bool {
 	return v.local.RollbackSuspicion == region.SuspectEmptyDatabase && v.local.Head.Seq == 0 && p.lastReport.Echoes[v.self].PreviousEpoch >= v.local.Origin.Epoch
 }
@@ -44,8 +42,8 @@ func (v View) peerRecordOfOwnLog(p *peer) recovery.PeerRecord {
 	return c
 }
 
-// ownEndedLogs filters the vector vec down to this region's logs that accept no more entries. These are the logs of
-// other epochs, and also the current log if vec is ahead of the database, which indicates a rollback.
+// ownEndedLogs returns the part of vec for this region's logs of other epochs. It includes the current log only if vec
+// is ahead of the database, because a rollback has then ended that log too.
 func (v View) ownEndedLogs(vec crdt.Vector) crdt.Vector {
 	out := crdt.Vector{}
 	for log, seq := range vec {
@@ -82,12 +80,9 @@ func (v View) HasAllOwnHandleWrites() bool {
 	return v.local != nil && v.local.OwnLogState.Permits(recovery.MayLeadHandles) && (v.local.OwnLogState == recovery.Verified && v.local.RollbackSuspicion == region.NoSuspicion || v.HasAllOwnWrites())
 }
 
-// HasAllOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs, whether
-// they survive in its stream or at a peer.
-//
-// If the database is new or was rolled back, that takes a fresh status report from every registered peer. After an
-// ordinary restart one peer's report is enough, because the region detects any restore itself, except a restore of the
-// whole machine.
+// HasAllOwnWrites reports whether the region has applied all surviving entries that it wrote in earlier epochs. If the
+// database is new or was rolled back, every registered peer must confirm that. After an ordinary restart one peer is
+// enough, because only a restore of the whole machine escapes local detection.
 func (v View) HasAllOwnWrites() bool {
 	if v.local == nil || v.streamReplayPending() || !v.local.Applied.Covers(v.ownEndedLogs(v.local.Stored)) {
 		return false

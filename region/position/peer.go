@@ -16,16 +16,15 @@ type peer struct {
 	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. This
 	// region sends it back to the peer, so that a peer that has lost its database does not reuse an epoch.
 	epochBeforeRestart uint32
-	// numDeliveriesBeforeRound is the number of batches of entries that this region had received when the peer last asked for
-	// fresh status reports. The request is acknowledged only after all of those batches are stored or refused.
+	// deliveryCountAtReportRequest is how many batches of entries had arrived when the peer last requested a status
+	// report. The response waits until those batches are stored or refused.
 	numDeliveriesBeforeRound uint64
 	// acknowledgedRound identifies the peer's last request for fresh status reports that this region has acknowledged.
 	acknowledgedRound reportRoundID
 	// echoedProbe is the number of the peer's last probe (ping) to which this region has responded.
 	echoedProbe uint64
-	// highestPromisedBallot is the highest Paxos ballot that the peer has ever reported as promised. If the peer later reports a
-	// lower promise or none, as after a database restore, this region sends the ballot back so that the peer can keep
-	// its promise.
+	// highestPromisedBallot is the highest Paxos promise that the peer has ever reported. It is sent back to the peer
+	// if the peer loses that promise, as in a database restore.
 	highestPromisedBallot region.Ballot
 	// acknowledgedSeq is the last entry of this region's current log that the peer stores with a matching checksum.
 	acknowledgedSeq uint64
@@ -35,10 +34,8 @@ type peer struct {
 	// lastReported is when the peer's last status report arrived. It is saved in the database, so it survives a restart
 	// of this region.
 	lastReported time.Time
-	// lastReport is the peer's last report.
-	lastReport region.Report
-	// reportMadeAfter is a lower bound, on the local clock, of when the peer created its last status report. It is the
-	// send time of this region's latest report that the peer had received by then.
+	lastReport   region.Report
+	// lastReportCreatedAfter is the earliest local time at which the peer can have created its last status report.
 	reportMadeAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
 	// no harm. They are reset when the peer restarts or loses entries.

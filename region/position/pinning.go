@@ -43,8 +43,7 @@ func (t *Tracker) SetPinsToRemove(pins region.Pins) {
 	t.pins.pinsToRemove = pins
 }
 
-// RestorePins loads the key-prefix pins saved in the database. own holds the prefixes pinned to this region. remembered
-// holds all pins that the region had learned, to any region.
+// RestorePins loads the key-prefix pins that were saved in the database.
 func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
@@ -52,8 +51,8 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.setPins(remembered.MergeKeepingHomes(t.pins.honouredPins).With(own))
 }
 
-// learnPins adds the key-prefix pins that a peer has reported, and drops the pins that have ended. from is the peer's
-// name. A pin that topology.yaml asks to remove is accepted only from the region to which it is pinned.
+// learnPins adds the key-prefix pins that a peer has reported, and drops those that have ended. If a pin is being
+// removed, only a report from its home region can add it.
 func (t *Tracker) learnPins(reported region.Pins, from string) {
 	v, added, ends := t.lockedView(), region.Pins{}, false
 	for prefix, home := range reported {
@@ -80,8 +79,8 @@ func (t *Tracker) setPins(pins region.Pins) {
 	t.pins.pinsNotInTopology = pins
 }
 
-// pinEnded reports whether the keys with prefix are no longer confined to the region home. The unpin section of
-// topology.yaml must list the pin, and that region must have dropped the pin or been removed.
+// pinEnded reports whether a key prefix is no longer confined to its home region. topology.yaml must request the
+// unpinning, and the home region must have complied or been removed.
 func (v View) pinEnded(prefix, home string) bool {
 	switch p := v.peer(home); {
 	case !v.IsUnpinRequested(prefix, home):

@@ -8,7 +8,7 @@ import (
 const (
 	// rateTimeConstant is the time constant of a movingRate: nearly all of the average comes from the last 10 s.
 	rateTimeConstant = 5 * time.Second
-	// minObservationSeconds is the weighted observation time, in seconds, that a movingRate needs to give a result.
+	// minObservationSeconds is how long a movingRate must observe its count before it reports a rate.
 	minObservationSeconds = 0.9
 	// rateIdleTimeout is how long a log may make no progress before its measured rate is discarded.
 	rateIdleTimeout = 2 * time.Second
@@ -22,8 +22,8 @@ const (
 type movingRate struct {
 	lastCount        uint64
 	observedAt       time.Time // when count was last observed; zero before the first time
-	weightedIncrease float64   // the weighted sum of the count's increases
-	weightedSeconds  float64   // the weighted observation time, in seconds
+	weightedIncrease float64   // the sum of the count's increases, with exponential decay
+	weightedSeconds  float64   // the seconds observed, with exponential decay
 }
 
 func (s *movingRate) observe(count uint64, now time.Time) {
@@ -57,7 +57,7 @@ type logRates struct {
 }
 
 func (f *logRates) observe(head, applied uint64, now time.Time) {
-	if head > f.appendedEvents.lastCount || f.appendedEvents.observedAt.IsZero() { // The log is assumed to have grown evenly since the last report.
+	if head > f.appendedEvents.lastCount || f.appendedEvents.observedAt.IsZero() { // Sample only growth, so that it is averaged over the time between two reports.
 		f.appendedEvents.observe(head, now)
 	}
 	switch {
@@ -77,9 +77,8 @@ func (f *logRates) applyRate(now time.Time) float64 {
 	return f.appliedEvents.perSecond(now)
 }
 
-// timeToCatchUp estimates how long this region needs to apply a backlog of missing events while the log keeps growing.
-// The growth is ignored for a backlog of under two seconds, because delayed status reports alone can cause such a
-// backlog.
+// timeToCatchUp estimates how long applying the missing events takes while the log keeps growing. It ignores the growth
+// if the backlog is under two seconds, which may be mere reporting delay.
 func (f *logRates) timeToCatchUp(missing uint64, now time.Time) time.Duration {
 	applying := f.applyRate(now)
 	if float64(missing) > 2*applying {

@@ -33,11 +33,10 @@ func (v View) sinceReport(p *peer) time.Duration {
 	return max(0, v.monotonicNow.Sub(p.lastSeen)) // A report may have arrived after the view's time was read.
 }
 
-// isReporting reports whether peer p has sent a status report within ReportTimeout. Unlike View.reachable, it is false
-// for a peer that has not reported yet just after this process started.
+// isReporting reports whether p has sent a status report within ReportTimeout, with no grace period after startup.
 func (v View) isReporting(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
 
-// AcknowledgedByAllRegisteredPeers reports whether every registered peer is reachable and has acknowledged this process.
+// AcknowledgedByAllRegisteredPeers reports whether every registered peer is reachable and has sent a fresh report.
 func (v View) AcknowledgedByAllRegisteredPeers() bool {
 	return !v.registeredPeerMissing() && !slices.ContainsFunc(v.registeredPeers(), func(p *peer) bool { return !v.acknowledgedBy(p) })
 }
@@ -55,8 +54,8 @@ func (v View) acknowledgedBy(p *peer) bool {
 	return echo.Instance == v.instanceID && echo.FreshnessRound >= v.dataRecovery.ReportRound
 }
 
-// peersYetToAcknowledge returns the registered peers that have not responded to this region's latest request for status
-// reports. If all peers are de-registered, it considers them all, because this region was probably the isolated one.
+// peersYetToAcknowledge returns the registered peers that have not responded to the latest request for status reports.
+// If no peer is registered, every peer counts, because this region was probably the isolated one.
 func (v View) peersYetToAcknowledge() []string {
 	none := len(v.registeredPeers()) == 0
 	return peerNames(v.peersWhere(func(p *peer) bool { return (p.registeredForRetention || none) && !v.acknowledgedBy(p) }))

@@ -29,9 +29,8 @@ func (v View) recoveryDataInput(event recovery.DataEvent) recovery.DataInput {
 	return in
 }
 
-// catchUpTarget returns the log positions that the region must apply before it serves clients. They include everything
-// that reachable peers have applied. They also include this region's own entries from earlier epochs, whether stored
-// here or at a reachable peer. Even de-registered peers count, and peers whose link works in only one direction.
+// catchUpTarget returns the log positions to apply before serving clients. They cover everything that reachable peers
+// have applied, even de-registered peers. They also cover this region's surviving entries of earlier epochs.
 func (v View) catchUpTarget() crdt.Vector {
 	target := v.ownEndedLogs(v.local.Stored)
 	for _, p := range v.peersWhere(v.reachable) {

@@ -111,17 +111,16 @@ func (t *Tracker) buildReport() region.Report {
 	for log, sum := range l.Checksums {
 		p := t.peer(log.Region)
 		if p != nil && log.Epoch >= p.lastReport.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
-			// Logs of regions that are not peers are included too. A region that is being decommissioned exits only
-			// after it has seen this checksum, even if this process started after its removal.
+			// Include the logs of removed regions too. A removed region exits only after a peer's checksum confirms
+			// that its log was copied.
 			r.Checksums[log] = sum
 		}
 	}
 	return r
 }
 
-// buildReportEcho builds the part of this region's status report that confirms receipt of the last report from peer p. The peer's
-// process ID and round number serve as an acknowledgement, so they are left out while earlier received entries are
-// still being stored.
+// buildReportEcho builds the receipt for peer p's last status report. While earlier entries are still being stored, it
+// omits the peer's process ID and round, so that the peer does not take the reported positions as final.
 func (t *Tracker) buildReportEcho(p *peer, now time.Time) region.ReportEcho {
 	e := region.ReportEcho{SentAt: p.lastReport.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.lastReport.LeadershipProbe}
 	p.echoedProbe = e.LeadershipProbe

@@ -42,8 +42,7 @@ func (v View) ShortenVector(vec crdt.Vector) crdt.Vector {
 	return brief
 }
 
-// ExpandVector returns a copy of the version vector vec with the logs restored that were omitted to shorten it, as far as
-// this region knows them.
+// ExpandVector undoes ShortenVector: it returns a copy of vec with the omitted logs that this region knows.
 func (v View) ExpandVector(vec crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return vec

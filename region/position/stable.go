@@ -16,13 +16,12 @@ import (
 // of a peer that is not ready, or is replaying its stream, are ignored.
 type causalStability struct {
 	pendingApplied crdt.Vector     // the positions that the peer reported as applied, and that are not stable yet; nil if none
-	pendingLogHead region.Position // the entry of the peer's log that must be applied here before the reported positions are stable
-	stableApplied  crdt.Vector     // the positions that the peer has applied, and with which none of its writes in transit is concurrent
+	pendingLogHead region.Position // the peer's log head in the pending report; the report becomes stable once this is applied here
+	stableApplied  crdt.Vector     // the positions that are causally stable with respect to this peer
 
-	// The peer's pending and stable status reports include every write that it began before these times, on the local
-	// monotonic clock.
+	// Each watermark is a local time. The pending or stable report includes every write that the peer began before it.
 	pendingWritesBegunBefore, stableWritesBegunBefore time.Time
-	// The peer's pending and stable status reports include all of its writes with timestamps before these times.
+	// Each watermark is a write timestamp. The pending or stable report includes all of the peer's older writes.
 	pendingStampsBefore, stableStampsBefore time.Time
 }
 
@@ -35,9 +34,8 @@ func (s *causalStability) recordReport(r region.Report, begunBefore, until time.
 	}
 }
 
-// reportsCoverAllEntries reports whether the peers' status reports account for every log entry that may still arrive. Each
-// entry that a peer stores must be applied here, or lie within the log that its author reports. That can fail after the
-// author's database was lost or restored, because other regions may then store more of its log than it does.
+// reportsCoverAllEntries reports whether every log entry that may still arrive appears in its author's status report.
+// That can be false after the author's database was restored, because peers may store entries that it has lost.
 func (v View) reportsCoverAllEntries() bool {
 	if !v.allPeersExchangedReports() || !v.allAcknowledgedEachOther(v.peers) || v.streamReplayPending() {
 		return false
@@ -60,8 +58,8 @@ func (v View) StableVector() crdt.Vector {
 // been restored from a backup meanwhile, and may then lack events that count as stable.
 func (v View) AllPeersReporting() bool { return len(v.peersWhere(v.isReporting)) == len(v.peers) }
 
-// AllWritesAppliedUntil returns a time on MedianClockTime such that every write that a peer began earlier is applied here or has
-// failed, however long its commit took. It is zero until every peer has reported.
+// AllWritesAppliedUntil returns a watermark on the regions' median clock. Every write that a peer began earlier is
+// applied here or has failed. It is zero until every peer has reported.
 func (v View) AllWritesAppliedUntil() time.Time {
 	var age time.Duration
 	for _, p := range v.peers {

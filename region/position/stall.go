@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxMergeRetryInterval is the longest expected time between two attempts at a failing merge. After that long without
-// another failure the stall counts as over, because no peer is sending those entries any more.
+// maxMergeRetryInterval is the longest expected pause between retries of a failing merge. After a longer pause, the
+// entries are evidently no longer being sent, and the stall is over.
 const maxMergeRetryInterval = time.Minute
 
 // mergeStall describes a period in which merging peers' log entries keeps failing. The stall ends when the entries that
@@ -49,11 +49,8 @@ func (v View) WhyMergeStalled() string {
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.monotonicNow.Sub(v.stall.firstFailureAt).Round(time.Second), v.stall.err)
 }
 
-// mostPeersHealthy reports whether a majority of the reporting peers could take over this region's clients: they are
-// ready, are not stalled, and have merged the entries that fail here.
-//
-// One such peer is not enough. An entry that fails everywhere is still present in the region that wrote it, and all
-// clients would move to that one region.
+// mostPeersHealthy reports whether most reporting peers are ready, and have merged the entries that fail here. One peer
+// is not enough: the author of a bad entry always has it, and would end up with every region's clients.
 func (v View) mostPeersHealthy() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
 		return v.isReporting(p) && p.lastReport.Ready && !p.lastReport.ApplyStalled && v.stall.resolvedBy(p.lastReport.Stored, p.lastReport.Applied)

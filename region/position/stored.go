@@ -19,8 +19,8 @@ func (v View) peerStores(p *peer, vec crdt.Vector) bool {
 	return true
 }
 
-// peersAckImmediately reports whether peers will acknowledge the entries in vec immediately, so that they need not be
-// polled. They do if a client waits for a peer's acknowledgement of the last of those entries, or of a later entry.
+// peersAckImmediately reports whether peers will acknowledge the entries in vec without being polled. Peers do so for
+// every entry up to the latest one whose client waits for replication.
 func (v View) peersAckImmediately(vec crdt.Vector) bool {
 	if v.local == nil || len(vec) != 1 {
 		return false

@@ -29,7 +29,7 @@ type Tracker struct {
 // New returns a tracker for the region named self. instance is a globally unique ID of this process. now reads the
 // region's clock, including any skew that was set for an experiment.
 func New(self, instance string, now func() time.Time) *Tracker {
-	t := &Tracker{now: now, lastProbe: Probe{ID: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
+	t := &Tracker{now: now, lastProbe: Probe{ID: uint64(rand.Uint32())<<32 | 1}} // The random upper 32 bits keep probe IDs distinct across restarts.
 	t.trackerState = trackerState{
 		self: self, instanceID: instance, removedRegionLogs: map[string]crdt.Vector{}, deliveryCountAtLinkClose: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
 		changed: make(chan struct{}), statusChanged: make(chan struct{}),
@@ -95,6 +95,6 @@ func (t *Tracker) Vector() crdt.Vector {
 	return crdt.Vector{}
 }
 
-// DatabaseRollbackCount returns how often the database was replaced by a copy that lacks data. If the count changes during a
-// read, the row may be older than a vector taken before the read.
+// DatabaseRollbackCount returns how often the database was rolled back. A reader compares the count before and after a
+// read, to detect that it may have read rolled-back rows.
 func (t *Tracker) DatabaseRollbackCount() uint64 { return t.currentState().databaseRollbackCount }

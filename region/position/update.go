@@ -27,9 +27,8 @@ func (t *Tracker) updateAllReadySince(v View) {
 	}
 }
 
-// updateHandleHandover checks, after a change of topology.yaml, whether the region has applied all earlier claims and
-// releases of handles. Each of those was stored by two regions, so it suffices to catch up with the peers that are in
-// contact.
+// updateOwnershipHandover checks whether the region has applied all handle claims and releases from before a topology
+// change. Each has two copies, so one unreachable peer need not be waited for.
 func (t *Tracker) updateHandleHandover(v View) {
 	a := &t.membership
 	if !a.mayLackHandleDecisions || t.local == nil {

@@ -29,11 +29,10 @@ type trackerState struct {
 	peers                 []*peer                // the other regions, sorted by name
 	witness               *peer                  // the voter that stores no data, or nil if there is none
 	removedRegionLogs     map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	// deliveryCountAtLinkClose holds, for each removed region, the number of batches of entries received by the time that its
-	// connection was closed. The value is linkStillOpenSentinel while the connection is open.
+	// deliveryCountAtLinkClose holds how many batches of entries had arrived when each removed region's link closed.
 	deliveryCountAtLinkClose map[string]uint64
 	rates                    map[crdt.Origin]logRates
-	earlyRelayTarget         crdt.Vector // entries that a new leader needs, and that are fetched from third regions after a shorter timeout
+	earlyRelayTarget         crdt.Vector // entries that a new leader needs, so they are fetched from other peers without the usual delay
 
 	lastWriterHeartbeat time.Time // when the writer last showed that it is alive
 	writerError         string    // the writer's database error as a message suffix (": ..."), or "" if there is none
@@ -51,7 +50,7 @@ type trackerState struct {
 	allReadySince          time.Time    // since when all regions have been reachable and ready, or zero
 
 	changed       chan struct{} // closed and replaced whenever anything above changes
-	statusChanged chan struct{} // like changed, but not closed when only positions change
+	statusChanged chan struct{} // closed and replaced when anything other than log positions changes
 }
 
 // clone returns a copy that later changes of f do not affect.

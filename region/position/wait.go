@@ -63,9 +63,8 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 	})
 }
 
-// WaitStoredByQuorum waits until a quorum of regions stores the entries up to the vector v. The callback enough defines
-// the quorum. The callback counts selects, by their last status reports, the peers that may be part of it. It returns
-// ctx's error if ctx ends first.
+// WaitStoredByQuorum waits until the regions that store the entries up to v satisfy isQuorum. A peer counts only if its
+// last report satisfies peerQualifies. It returns ctx's error if ctx ends first.
 func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
 	return t.wait(ctx, func() bool {
 		return t.local != nil && enough(func(name string) bool {
@@ -88,7 +87,7 @@ func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []st
 	})
 }
 
-// probePeersUntil is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
+// probePeersUntil blocks until done returns true. It polls the peers, whose regular reports come only once a second.
 func (t *Tracker) probePeersUntil(ctx context.Context, done func() bool) error {
 	for every := time.Duration(0); ; every = minProbeInterval {
 		soon, stop := context.WithTimeout(ctx, every)

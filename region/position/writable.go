@@ -65,9 +65,8 @@ func (v View) AllPeersSupportFormat(version format.Version) bool {
 	})
 }
 
-// WhyFormatUnavailable returns why the region must not write events in the given encoding version yet, or "" if it may.
-// version must be format.Deletion or later. The parameter what describes the events in the message, for example
-// "erasures".
+// WhyFormatUnavailable returns why the region must not write the given encoding version yet, or "" if it may. version
+// must be format.Deletion or later. featureName appears in the message.
 func (v View) WhyFormatUnavailable(version format.Version, what string) string {
 	switch older := v.PeersWithoutFeature(region.ReadsFormat(version)); {
 	case len(older) > 0:

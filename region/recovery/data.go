@@ -36,8 +36,7 @@ type DataMachine struct {
 	RoundStartedAt time.Time
 
 	// Gap describes the missing entries for which the region needs a snapshot. GapSince is when the gap was found.
-	// After a failed attempt, GapSince is set to a future time, until which other regions may install their snapshots
-	// first.
+	// After a failed snapshot, GapSince is the future time at which this region's next turn begins.
 	Gap      LogGap
 	GapSince time.Time
 	Replay   StreamReplayProgress
@@ -57,7 +56,7 @@ func (d DataMachine) Step(in DataInput) DataMachine {
 		d.updateLogGap(in)
 	case BecameStale:
 		d.beginReportRound(in.Now, in.StaleReason)
-	case PeerRemoved: // Ask for fresh status reports: peers may have stored more of the removed region's entries since.
+	case PeerRemoved: // The peers' last reports may omit the removed region's final entries, so request new reports.
 		d.ReportRound++
 	case InstallBegun:
 		d.snapshotDonor = in.SnapshotDonor
@@ -126,8 +125,8 @@ func (d *DataMachine) catchUp(in DataInput) (State, string) {
 	return Ready, ""
 }
 
-// updateLogGap records whether the region needs a snapshot. A region that has lost its database keeps that need while a
-// registered peer is missing, because that peer may have the only copy of the region's writes.
+// updateLogGap records whether the region needs a snapshot. After losing its database, the region needs one for as long
+// as a registered peer is unreachable. That peer may have the only copy of the region's writes.
 func (d *DataMachine) updateLogGap(in DataInput) {
 	if in.WhyDatabaseClosed != "" || d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now) {
 		return
@@ -154,8 +153,7 @@ func (d DataMachine) AwaitsPeers(unacknowledged []string, now time.Time) bool {
 // before and its database is not empty, because the missing entries are then no worse than a partition.
 func (d DataMachine) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
 
-// ReplayPending reports whether entries lost in a database rollback may still have to be recovered from the region's
-// stream. current is the region's current log.
+// ReplayPending reports whether entries lost in a rollback may still have to be recovered from the region's stream.
 func (d DataMachine) ReplayPending(current crdt.Origin, suspicion region.RollbackSuspicion) bool {
 	return suspicion == region.SuspectRollback && d.Replay != StreamReplayProgress{current, true}
 }

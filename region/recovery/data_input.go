@@ -44,9 +44,8 @@ type DataInput struct {
 	// Each of these strings explains one condition that keeps the region from serving, and is empty if the condition
 	// does not hold. Only the event CheckReadiness uses them and the functions below.
 	WhyDatabaseClosed, WhyWriterBlocked, WhyLeaving, WhyDatabaseOutdated, WhyUnlistedByPeers, WhyMergeStalled string
-	// CatchUpTarget returns the log positions that reachable peers have applied. DescribeBacklog describes the entries up to
-	// target that are available but not applied, or returns "". Both must be pure. They are functions so that a region
-	// that is already ready does not compute them.
+	// CatchUpTarget returns the log positions that reachable peers have applied. DescribeBacklog describes what remains
+	// to apply up to target, or returns "". Both must be pure, and are called only while the region is not ready.
 	CatchUpTarget   func() crdt.Vector
 	DescribeBacklog func(target crdt.Vector) string
 }
@@ -60,6 +59,6 @@ type LogGap struct {
 // StreamReplayProgress records the progress of copying entries that were lost in a rollback from the region's stream back into its
 // database.
 type StreamReplayProgress struct {
-	CurrentLog crdt.Origin // the region's current log during the replay; the logs before it were replayed
+	CurrentLog crdt.Origin // the log to which the region was appending while its earlier logs were replayed
 	Complete   bool        // false if the stream has more entries that cannot be read or stored for now
 }

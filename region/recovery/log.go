@@ -21,8 +21,8 @@ import (
 // one when it detects a rollback, so that it can fetch the rest of the old log like any other region's log.
 type LogMachine struct {
 	State State
-	// RollbackSuspicion is the strongest reason to think that the database lacks some of this region's writes. The copy stored
-	// in the database may be weaker until the next epoch begins.
+	// RollbackSuspicion says how strongly the database is suspected of lacking this region's writes. It may be saved
+	// only when the next epoch begins.
 	RollbackSuspicion region.RollbackSuspicion
 	// Rollback describes a detected rollback of the database. It includes the highest epoch known outside the database,
 	// which a new epoch must exceed.
@@ -117,8 +117,8 @@ func (l *LogMachine) verify(in LogInput) WriterActions {
 		return l.verifyWithPeers(in)
 	}
 	l.State, l.RollbackSuspicion = RolledBack, region.SuspectRollback
-	// Leaving a.Flags zero clears EscrowVerified and Synced, which no longer hold after a rollback. The rollback is
-	// recorded in the database when it is first detected, and again if that write has failed.
+	// A rollback invalidates all stored recovery flags, so the actions leave them false. Save the rollback when it is
+	// first detected, and again if that save has failed.
 	a := WriterActions{StoreRollbackSuspicion: !alreadyDetected || in.StoredFlags.Suspicion != l.RollbackSuspicion}
 	// Begin the new epoch only on a tick, never for a waiting write. That write was accepted before the rollback was
 	// known, and must be refused.
@@ -150,16 +150,14 @@ func (l *LogMachine) verifyWithPeers(in LogInput) (a WriterActions) {
 	return a
 }
 
-// nextSyncedFlag returns the next value of the stored flag that says that the database has missed no garbage-collected
-// deletion. Peers do not keep tombstones for a removed region, so the flag is false for a region that is leaving or has
-// just rejoined.
+// nextSyncedFlag reports whether the database can be marked as having seen every purged deletion. A leaving or rejoined
+// region cannot be, because peers purge tombstones without waiting for a removed region.
 func nextSyncedFlag(in LogInput) bool {
 	return (in.CaughtUp || in.StoredFlags.Synced) && !in.RegionLeaving && !in.Rejoined()
 }
 
-// alignEpochWithSyncState runs before a write. Epoch numbers encode whether the region had caught up with its peers (was synced), so
-// it requests a new epoch if that status has changed. It also has the Synced flag stored before the write, so that a
-// restart right after the write finds the flag.
+// newEpochIfSyncStateChanged runs before a write. An epoch's number encodes whether the region had caught up with its
+// peers, so a change of that state needs a new epoch. The state is saved first, so that it survives a crash.
 func alignEpochWithSyncState(in LogInput) WriterActions {
 	a := WriterActions{Flags: in.StoredFlags, MarkEpochUnsynced: !in.CaughtUp && !in.StoredFlags.Synced}
 	a.Flags.Synced = in.StoredFlags.Synced || !in.DiskFull && nextSyncedFlag(in)
@@ -181,9 +179,8 @@ func (l *LogMachine) recordRollback(r Rollback) {
 	l.Rollback = Rollback{max(l.Rollback.HighestKnownEpoch, r.HighestKnownEpoch), cmp.Or(l.Rollback.Reason, r.Reason)}
 }
 
-// CheckNewEpoch returns ErrInvariant if it is unsafe to begin a new epoch: the stream has not been checked for a
-// rollback, or a rollback was found and the stored flags were not reset. The epoch would inherit the outdated flags,
-// and the region could sell the same stock twice.
+// CheckNewEpoch returns ErrInvariant if a rollback may have left the stored recovery flags outdated. A new epoch would
+// inherit those flags, and the region could sell the same stock twice.
 func (l LogMachine) CheckNewEpoch(stored PersistedFlags) error {
 	if l.State.StreamUnchecked() || l.State == RolledBack && stored != (PersistedFlags{Suspicion: region.SuspectRollback}) {
 		return fmt.Errorf("invariant I18 is broken: an epoch would begin while the log is %s and the database has %+v: %w", l.State, stored, ErrInvariant)

@@ -16,7 +16,7 @@ const (
 	SessionOpened    LogEvent = iota + 1 // The writer has locked the database.
 	SessionClosed                        // The writer has lost or closed its connection.
 	Tick                                 // The periodic check for a database rollback is due.
-	WriteWaiting                         // A write or a conflict record is blocked because the log has not passed the rollback check.
+	WriteWaiting                         // A transaction is waiting for the log to pass the rollback check.
 	Appending                            // The writer is about to append to a verified log.
 	EpochBegun                           // The writer has committed the start of the new epoch that an earlier step requested.
 	WriterPaused                         // The writer was paused so long that another process may have taken over.
@@ -32,15 +32,14 @@ type LogInput struct {
 
 	Session, LastWriterSession uuid.UUID // the current database session, and the session that last committed before it
 	Progress                   DatabaseProgress
-	UnsyncedEpoch              bool // whether the current epoch is marked as begun before the region had caught up with its peers
+	UnsyncedEpoch              bool // whether the current epoch began before the region had caught up with its peers
 
 	RegionLeaving bool // whether topology.yaml no longer lists the region
 	WasRemoved    bool // whether the membership recorded in the database lacks the region
-	CaughtUp      bool // whether the region has caught up with a synced peer, or with all peers, since the database was opened
+	CaughtUp      bool // whether the region has caught up with its peers since the database was opened
 	DiskFull      bool
 
-	// Rollback is a sign, if there is one, that the database was rolled back. For the event SessionOpened, the sign is
-	// a changed database identity. For Tick and WriteWaiting, it comes from the peers or from another component.
+	// Rollback is a newly found sign of a database rollback, if any, such as a changed database identity.
 	Rollback Rollback
 	// Stream is the result of comparing the region's stream with the database. It must be set for the events Tick and
 	// WriteWaiting while State.StreamUnchecked is true.
@@ -59,7 +58,7 @@ func (in LogInput) Rejoined() bool {
 
 // PersistedFlags is the part of the recovery state that is stored in the database, so that it survives a restart.
 type PersistedFlags struct {
-	// Suspicion is the strongest reason to think that the database lacks entries of the region's earlier logs.
+	// Suspicion says how strongly the database is suspected of lacking entries that this region wrote earlier.
 	Suspicion region.RollbackSuspicion
 	// EscrowVerified is true if the database contains every sale from the current escrow account (I18). If it is
 	// false, the next epoch opens a new account, which freezes the units of the old one.
@@ -104,7 +103,7 @@ type PeerRecord struct {
 	Peer                    string
 	HighestKnownEpoch       uint32          // the highest epoch of this region that the peer knows
 	LastStoredSeq           uint64          // how many entries of the current log the peer stores
-	LastReferencedSeq       uint64          // the last entry of this region's current log that the peer lacks but needs as a dependency
+	LastReferencedSeq       uint64          // the last entry of this region's log on which the peer's blocked entries depend
 	Checksum                region.Checksum // the peer's running checksum of this region's current log, at the last entry that it stores
 	HasChecksum             bool
 	AcknowledgesThisProcess bool // whether the peer's report responds to this process's latest request, and so is fresh
@@ -128,8 +127,8 @@ func (r PeerRecord) WhyAheadOf(head region.Position) string {
 // WriterActions lists what the writer must do after a step of the recovery state machine. The writer performs the actions in
 // the order of the fields.
 type WriterActions struct {
-	// StoreRollbackSuspicion makes the writer store the rollback suspicion now, instead of with the next epoch. The writer does
-	// so even if the value is unchanged, because storing a rollback also deletes the region's outdated election vote.
+	// StoreRollbackSuspicion makes the writer save the suspicion now, even if it is unchanged. Saving it also deletes
+	// the election vote, which a rollback has made outdated.
 	StoreRollbackSuspicion bool
 	// Flags holds the recovery flags to store in the database before any other goroutine learns of the new state.
 	Flags PersistedFlags

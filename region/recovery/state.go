@@ -43,7 +43,7 @@ const (
 	MayAppendToLog                         // Add an entry to the region's own log.
 	MayServeClients                        // Accept requests of clients.
 	MaySellStock                           // Sell from the region's escrow account, and ask peers for transfers to it.
-	MayLeadHandles                         // Be eligible as a leader for handles (unique names), if the database also has all its own claims.
+	MayLeadHandles                         // Stand for election as a leader for handles (unique names).
 )
 
 // Permissions returns the operations that the region may perform in this state. An unknown state permits none.
@@ -74,7 +74,7 @@ func (s State) Permits(p Permission) bool { return s.Permissions()&p == p }
 // StreamUnchecked reports whether a log in state s has yet to be compared with the region's stream.
 func (s State) StreamUnchecked() bool { return s == StreamNotChecked || s == Restored }
 
-// RollbackDetected reports whether a log in state s must end because the database is not its newest copy.
+// RollbackDetected reports whether s means that the database was rolled back, so that a new epoch must begin.
 func (s State) RollbackDetected() bool { return s == RolledBack || s == Restored }
 
 // Names returns the names of the operations in p. The result is never nil.

@@ -93,8 +93,7 @@ func (w *Writer) shouldShed(r *writeRequest) bool {
 	return r.numWritesStarted == 0 && len(w.requests) > 0 && w.groupCommitCount.Load()-r.groupCommitsAtEnqueue > shedAfterGroupCommits && time.Since(r.queuedAt) > shedAfterWait
 }
 
-// takeNextWrite removes the request's next write and returns its index, provided that the callback fits accepts the write.
-// ok says whether a write was removed. more is false if none was left.
+// takeNextWrite dequeues the request's next write if it fits, and returns its index. more is false if none was left.
 func (r *writeRequest) takeNextWrite(fits func(*region.Write) bool) (i int, ok, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -15,9 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// appendWrites commits queued client writes as one entry of this region's log, provided that the log has passed the
-// rollback check (I14). If merges is true, the same transaction also merges entries received from peers. It returns the
-// number of writes in the group commit.
+// appendWrites commits queued client writes as one log entry, and returns their number. The log must first pass the
+// rollback check (I14). If alsoMerge is true, the same transaction merges entries received from peers.
 func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err error) {
 	if !w.mayAppend() {
 		if err := w.stepRecovery(ctx, recovery.WriteWaiting); err != nil {
@@ -89,7 +88,7 @@ func (w *Writer) handleGroupError(ctx context.Context, g *commitGroup, c *store.
 		return err
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
-		w.publishState() // The region is no longer eligible to lead handles.
+		w.publishState() // Announce the full disk, which makes the region ineligible as a leader.
 		g.fail(errDiskFull)
 	case store.IsDataError(err) && len(g.writes) > 1:
 		return w.retryWritesOneByOne(ctx, g)
@@ -184,8 +183,7 @@ func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*
 	return rows, w.session.LoadReadSet(ctx, rows)
 }
 
-// appliedVectorAfter returns the region's applied vector as it will be after the current transaction. moved holds the logs
-// that the transaction advances.
+// appliedVectorAfter returns the region's applied vector as it will be once pendingProgress is committed.
 func (w *Writer) appliedVectorAfter(moved map[crdt.Origin]region.LogProgress) crdt.Vector {
 	if len(moved) == 0 {
 		return w.applied
@@ -209,6 +207,6 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *groupedWrite) {
 		write, err = &m.write.BatchWrites[refusal.Line], &refusal.Err
 	}
 	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLostEntries(write.BaseVersion)) {
-		*err = text.ErrSeen // The version that the edit refers to includes entries that are permanently lost.
+		*err = text.ErrSeen // The edit's base version includes permanently lost entries, so a retry cannot succeed.
 	}
 }

@@ -67,11 +67,8 @@ func (w *Writer) refreshAppliedVector() {
 	}
 }
 
-// publishState passes the committed state of the database to the tracker. stores lists the peers' entries that the last
-// commit stored. If no client waits for any of them, their acknowledgement may be delayed.
-//
-// If a stored entry depends on an entry of this region that the database lacks, the database must be checked for a
-// rollback again (I14).
+// publishState passes the database's committed state to the tracker. newlyStored lists the peers' entries in the last
+// commit. It triggers a rollback check if a stored entry depends on a missing entry of this region (I14).
 func (w *Writer) publishState(stores ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
@@ -96,8 +93,8 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 	})
 }
 
-// recordEntryDeps records the dependencies of the first applied entry of each region's latest log. That entry implies the
-// region's earlier logs, so those logs can be omitted when a version vector is shortened.
+// recordEntryDeps remembers the dependencies of the first applied entry of each region's latest log. A version vector
+// that includes the entry can omit those dependencies, and so stay short.
 func (w *Writer) recordEntryDeps(applied ...*region.Entry) {
 	for _, e := range applied {
 		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.entryDepsByRegion[e.Origin.Region].Position.Origin.Epoch {
@@ -107,7 +104,7 @@ func (w *Writer) recordEntryDeps(applied ...*region.Entry) {
 		for log, seq := range e.Deps {
 			deps[log] = min(seq, w.applied[log]) // Some dependencies may be permanently lost.
 		}
-		w.entryDepsByRegion = maps.Clone(w.entryDepsByRegion) // Published views share the previous map.
+		w.entryDepsByRegion = maps.Clone(w.entryDepsByRegion) // Copy on write, because other goroutines read the old map.
 		w.entryDepsByRegion[e.Origin.Region] = position.EntryDeps{Position: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
 	}
 }
@@ -138,9 +135,8 @@ func (w *Writer) sendToShipper(r region.EncodedEntry) {
 	}
 }
 
-// resolveInDoubtCommit looks up whether a commit that was interrupted by a broken database connection took effect, and
-// notifies the waiting callers (I1). The result is final, because the new session holds the writer's lock, and
-// everything that it has read is durable.
+// resolveInDoubtCommit finds out whether a commit interrupted by a lost connection took effect, and notifies its
+// callers (I1). The old session cannot commit later, because the new session holds the writer's lock.
 func (w *Writer) resolveInDoubtCommit() {
 	g := w.inDoubtGroup
 	if g == nil {

@@ -18,14 +18,13 @@ import (
 type Config struct {
 	// Region is the region's name.
 	Region string
-	// MinGroupCommitInterval is the minimum time from the start of one group commit to the next. A transaction costs about the same
-	// for 2 writes as for 20, so under load a pause raises throughput. An idle region commits at once. Defaults to 2ms.
+	// MinGroupCommitInterval is the minimum time between the starts of two group commits. Under load, the pause makes
+	// groups larger and raises throughput. An idle region commits at once. Defaults to 2ms.
 	MinGroupCommitInterval time.Duration
 	// MinMergeInterval is the minimum time between merges of fewer than MaxEventsPerMerge events. Defaults to 8ms.
 	MinMergeInterval time.Duration
-	// MaxEventsPerMerge bounds the events of one merge, although a single entry may exceed it. It determines how long a local
-	// write may wait during a catch-up: 2,000 events take about 30 ms. Larger merges write a hot key less often.
-	// Defaults to 2000.
+	// MaxEventsPerMerge limits the peers' events in one transaction, unless a single entry has more. Larger merges are
+	// more efficient, but delay local writes. Defaults to 2000, which take about 30 ms.
 	MaxEventsPerMerge int
 	// MaxRowsDroppedPerTx limits how many rows one transaction removes when it deletes multi-row records (preferences and
 	// texts). Defaults to state.MaxPurgedRowsPerTx.

@@ -90,9 +90,8 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	}
 }
 
-// refuseDeliveries fails all queued batches of peers' entries. Their senders will fetch them again. Leaving them queued
-// would block a restarted peer, because this region acknowledges the restart only after all received entries are stored
-// or refused.
+// refuseDeliveries fails all queued batches of peers' entries, which will be fetched again. They must not stay queued,
+// because the recovery of a restarted peer waits until they are stored or refused.
 func (w *Writer) refuseDeliveries() {
 	w.pollQueues()
 	for _, d := range w.pendingDeliveries {

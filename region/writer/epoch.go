@@ -17,9 +17,8 @@ type reportedRollback struct {
 	log crdt.Origin // the region's current log when the rollback was noticed
 }
 
-// ReportRollback notifies the writer that the database was rolled back while log was current. The writer starts a new
-// epoch at its next tick. epoch is the region's highest epoch known outside the database. The call has no effect if the
-// writer has already moved on from log to at least that epoch.
+// ReportRollback notifies the writer that the database was rolled back while it wrote the given log. At its next tick,
+// the writer starts an epoch above the given one. A report that a newer epoch has made obsolete is ignored.
 func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,10 +99,8 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.WriterActions, peers
 	return w.reloadFromDatabase(ctx)
 }
 
-// nextEpoch returns an epoch number above last. The number itself encodes the flag unsynced (see crdt.Origin.Unsynced).
-//
-// all says whether every peer has reported. If not, a higher epoch may exist, or another copy of the database may be
-// choosing one too. A random amount is then added to make a collision unlikely.
+// nextEpoch returns an epoch number above last that encodes the unsynced flag (see crdt.Origin.Unsynced). Unless all
+// peers have reported, higher epochs may be in use, so it adds a random amount to avoid a collision.
 func nextEpoch(last uint32, all, unsynced bool) uint32 {
 	next := crdt.Origin{Epoch: last + 1}
 	if unsynced {

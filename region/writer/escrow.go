@@ -9,9 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// markEscrowAccountInUse marks the current escrow account as in use once the region serves clients or has written to a stock.
-// Units found in the account before then must come from a lost database, and reveal a rollback. written is the entry
-// that was just committed, or nil.
+// markEscrowAccountInUse marks the escrow account as in use once the region serves clients or commits a stock write. An
+// unused account should be empty, so any units in it reveal a rollback. written may be nil.
 func (w *Writer) markEscrowAccountInUse(written *region.Entry) {
 	account := w.session.EscrowAccount().Name
 	if account == w.escrowAccountInUse {

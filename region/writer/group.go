@@ -55,8 +55,8 @@ func (w *Writer) formCommitGroup() *commitGroup {
 	return g
 }
 
-// fits reports whether the write w stays within the size limit of the group commit. The first write always fits. An
-// atomic batch whose estimate exceeds the limit is therefore committed alone, and its exact size is checked later.
+// fits reports whether w fits within the group commit's size limit. The first write always fits, so an oversized write
+// gets a group to itself.
 func (g *commitGroup) fits(w *region.Write) bool {
 	return len(g.writes) == 0 || g.estimatedBytes+g.estimateSize(w) <= state.MaxEventBytes
 }
@@ -72,7 +72,7 @@ func (g *commitGroup) estimateSize(w *region.Write) int {
 	if w.Op == region.AtomicBatch && w.TextsReusedAfterEdit() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
 		return state.MaxEventBytes
 	}
-	if w.Op.Deletes() && !g.lazyDeletionEnabled && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // The deletion may drop any number of rows.
+	if w.Op.Deletes() && !g.lazyDeletionEnabled && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // Deleting a multi-row record may be slow, so allow only a few per commit.
 		return state.MaxEventBytes / 4
 	}
 	const perEvent = 64 // bytes for an event's kind, lengths, timestamps and a few event IDs
@@ -82,7 +82,7 @@ func (g *commitGroup) estimateSize(w *region.Write) int {
 		n += 24 * max(0, g.numLogsInVector-4)
 	case region.Handle: // The event may also name the handle's current holder.
 		n += 256 + len(w.Handle.ReserveFor)
-	case region.Stock: // The event has a total for each escrow account.
+	case region.Stock: // A stock event carries one total for each escrow account.
 		n += 128 * (8 + g.numLogsInVector)
 	case region.Erasures:
 		n += len(w.Erasure.String())

@@ -114,9 +114,8 @@ func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.Snapshot
 	return logs, nil
 }
 
-// checkSameHistory returns region.ErrFork if a snapshot's copy of log is not a prefix of the local copy (I14). It
-// checks only logs in which this region is ahead of the snapshot. installUnappliedEntries checks those in which the
-// snapshot is ahead.
+// checkSameHistory returns region.ErrFork if a snapshot's copy of log is shorter than the local copy, but is not a
+// prefix of it (I14).
 func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, theirs region.LogProgress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
 		return nil
@@ -128,9 +127,8 @@ func (w *Writer) checkSameHistory(ctx context.Context, log crdt.Origin, ours, th
 	return fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, theirs.Stored, sum, theirs.Checksum)
 }
 
-// installUnappliedEntries stores the log entries that a snapshot carries unapplied, unless this region has them already.
-// For each log, their checksums must form a chain from the end of the local copy to the end of the snapshot's copy
-// (I14).
+// installUnappliedEntries stores the snapshot's unapplied log entries that this region lacks. They must continue the
+// checksum chain of the local log (I14).
 func (w *Writer) installUnappliedEntries(ctx context.Context, tx SnapshotInstallTx, theirs *snapshot.Reader) error {
 	var (
 		last  = map[crdt.Origin]*region.Entry{}

@@ -31,8 +31,8 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 	case store.IsLockTimeout(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
 	case store.IsStatementError(err):
-		// The database of the region that wrote the entry accepted it, so the local database has different constraints
-		// or a fault. Pause only the merging: local writes must continue, and the entry must not be skipped (I5).
+		// The author's database accepted this entry, so the fault is local. The entry must not be skipped (I5), so
+		// pause merging. Local writes continue.
 		w.pauseMerging("merging is paused: the database refuses an entry of a peer", err)
 	default:
 		return err
@@ -54,10 +54,10 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	}
 	tx, c, err := w.readRowsAndApplyEntries(ctx, a)
 	if err == nil && len(tx.Ledger.Conflicts) > 0 && !w.mayAppend() {
-		// This merge records conflicts, whose IDs are numbered within the current epoch. Another copy of this database
-		// may have used the same IDs, so the merge needs the same rollback check as a local write.
+		// This merge allocates IDs for conflict records. A rolled-back database could reuse IDs, so check for a
+		// rollback.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
-			w.mayHaveEntriesToApply, w.nextMergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may begin an epoch.
+			w.mayHaveEntriesToApply, w.nextMergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may unblock the log by starting a new epoch.
 			a.toApply = nil
 			_, c, err = w.readRowsAndApplyEntries(ctx, a)
 		}

@@ -35,7 +35,7 @@ func (w *Writer) takeDeliveries() mergeBatch {
 	a := mergeBatch{progress: map[crdt.Origin]region.LogProgress{}}
 	for _, d := range w.pendingDeliveries {
 		entries, err := w.checkDelivery(d.entries, a.progress)
-		if err != nil || len(entries) == 0 { // Without an error, all entries were duplicates.
+		if err != nil || len(entries) == 0 { // The delivery is invalid, or has only duplicates.
 			d.finish(err)
 			continue
 		}
@@ -55,7 +55,7 @@ func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 	}
 }
 
-// checkDelivery returns the received entries that are not stored yet, and records the log's new end in the map moved.
+// checkDelivery returns the received entries that are not stored yet, and records the log's new end in pendingProgress.
 // It fails unless the entries continue the stored log without a gap (I5).
 func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.LogProgress) ([]*region.Entry, error) {
 	log := entries[0].Origin
@@ -101,7 +101,7 @@ func forkError(e *region.Entry, p region.LogProgress) error {
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
 
-// progressOfLog returns how far log is stored and applied, including the uncommitted changes in the map moved.
+// progressOfLog returns how far log is stored and applied, including the uncommitted pendingProgress.
 func (w *Writer) progressOfLog(log crdt.Origin, moved map[crdt.Origin]region.LogProgress) region.LogProgress {
 	if p, ok := moved[log]; ok {
 		return p

@@ -11,20 +11,17 @@ func estimateCPUTime(start, end time.Time, events int) time.Duration {
 	return min(end.Sub(start), time.Duration(events)*maxCPUPerEvent)
 }
 
-// nextGroupCommitAt returns the earliest start of the next group commit, given the start, end and number of writes of the
-// last one. The writer pauses for as long as the last commit used the processor, so that on a busy machine commits
-// become fewer and larger.
+// nextGroupCommitAt returns the earliest start of the next group commit. The writer pauses for the CPU time of the last
+// commit, so that commits become fewer and larger under load.
 func nextGroupCommitAt(start, end time.Time, pace time.Duration, writes int) time.Time {
 	return start.Add(max(pace, end.Sub(start)+estimateCPUTime(start, end, writes)))
 }
 
-// nextMergeAt returns the earliest start of the next merge of peers' entries, given the start, end and number of events
-// of the last one. Merges are less urgent than client writes, so the pause is up to twice the processor time of the
-// last merge.
+// nextMergeAt returns the earliest start of the next merge of peers' entries. Client writes are more urgent, so the
+// pause is normally up to twice the last merge's CPU time.
 //
-// full means that the last merge hit its size limit, so the region is catching up. The next merge then starts at once,
-// unless a local write is waiting. In that case merges get two thirds of the time, because among three equally loaded
-// regions two thirds of all writes come from peers.
+// If hitSizeLimit is true, the region is catching up, and pauses only for waiting writes. Merges then get two thirds of
+// the time, which is the peers' share of the writes among three regions.
 func nextMergeAt(start, end time.Time, pace time.Duration, events int, full, writeWaits bool) time.Time {
 	took, busy := end.Sub(start), estimateCPUTime(start, end, events)
 	switch {

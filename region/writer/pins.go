@@ -39,9 +39,8 @@ func (w *Writer) checkKeyPinning(pins region.Pins, write *region.Write) error {
 // maxPinsPerTx limits how many key prefixes one transaction pins to this region.
 const maxPinsPerTx = 100
 
-// pinNextPrefixes pins (confines) to this region the next batch of the key prefixes that topology.yaml assigns to it. A
-// prefix is pinned only once no other region can have keys with it. Pinning takes at most a third of the writer's time.
-// A returned error makes the writer reconnect to the database.
+// pinNextPrefixes confines the next batch of assigned key prefixes to this region. It takes at most a third of the
+// writer's time. A returned error makes the writer reconnect to the database.
 func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	begun := time.Now()
 	if len(w.pendingPins) == 0 {

@@ -28,8 +28,8 @@ func storedRecoveryFlags(s Session) recovery.PersistedFlags {
 	return recovery.PersistedFlags{Suspicion: s.RollbackSuspicion(), EscrowVerified: s.EscrowAccount().BalanceVerified, Synced: s.SyncedWithPeers()}
 }
 
-// noteRecoveryEvent passes an event to the recovery state machine, and returns the resulting actions without performing them.
-// Only the caller that passes SessionOpened needs to perform them.
+// noteRecoveryEvent passes an event to the recovery state machine, and returns the actions without performing them.
+// Callers may ignore the actions, except those of SessionOpened.
 func (w *Writer) noteRecoveryEvent(event recovery.LogEvent, s Session) (a recovery.WriterActions) {
 	w.ownLogRecovery, a = w.ownLogRecovery.Step(w.recoveryInput(event, s, w.tracker.View()))
 	return a
@@ -47,7 +47,7 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	if verifies {
 		in.Stream, in.Peers = stream, view.PeerSurveyOfOwnLog()
 		in.Rollback, err = w.findRollback(ctx, in.Peers.Records)
-		if err != nil && stream.Reason == "" && !w.ownLogRecovery.State.RollbackDetected() { // A failed query must not hide a known rollback.
+		if err != nil && stream.Reason == "" && !w.ownLogRecovery.State.RollbackDetected() { // Ignore the query's error if a rollback is already known, so that the rollback is still handled.
 			return err
 		}
 	}
@@ -87,9 +87,8 @@ func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.LogMachin
 	return nil
 }
 
-// storeFlagIfChanged calls set to store a recovery flag if value differs from the stored value. It ignores a full disk when it
-// sets a flag to true, because false is the safe value. The region then continues to serve reads, and the next tick
-// tries again.
+// storeFlagIfChanged calls set if value differs from stored. A flag may safely stay false, so failing to set it to true
+// on a full disk is not an error. The next tick tries again.
 func storeFlagIfChanged(ctx context.Context, set func(context.Context, bool) error, stored, value bool) error {
 	if stored == value {
 		return nil

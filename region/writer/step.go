@@ -64,7 +64,7 @@ func (w *Writer) canPiggybackMerge() bool {
 	}
 	for origin, p := range w.session.Positions() {
 		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.hasUnreadableEntry {
-			return false // The merge would have to read the inbox first.
+			return false // Some entries would first have to be read back from the database.
 		}
 	}
 	n := 0
@@ -77,7 +77,7 @@ func (w *Writer) canPiggybackMerge() bool {
 // scheduleNextMerge schedules the next merge of peers' entries, given the size in events and the start time of the merge that
 // has just finished.
 func (w *Writer) scheduleNextMerge(events int, start time.Time) {
-	w.pollQueues() // A write that arrived during the merge must count as waiting.
+	w.pollQueues() // Pick up writes that arrived during the merge, because they delay the next merge.
 	if at := nextMergeAt(start, time.Now(), w.cfg.MinMergeInterval, events, w.lastMergeHitLimit, w.currentRequest != nil); at.After(w.nextMergeAt) {
 		w.nextMergeAt = at
 	}

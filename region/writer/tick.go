@@ -79,12 +79,9 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 	return nil
 }
 
-// storeUnsyncedLogStability stores the causally stable positions of unsynced logs, which are logs that a region wrote before
-// it had caught up with its peers.
-//
-// This keeps deletions cheap after a restart, when the tracker knows no stable positions until all regions have
-// reported. While an unsynced write may be unstable, a deletion must remove all rows of its record at once instead of
-// lazily (state.TxContext).
+// saveStablePositionsOfUnsyncedLogs saves the causally stable positions of the logs that regions wrote before catching
+// up with their peers. Records can be deleted lazily only once those logs are stable. Saving the positions allows that
+// right after a restart, before all regions have reported.
 func (w *Writer) storeUnsyncedLogStability(ctx context.Context) error {
 	stored := w.session.UnsyncedLogsStableUpTo()
 	stable := w.tracker.View().StableVector().Clone()

@@ -54,7 +54,7 @@ func (w *Writer) runTask(ctx context.Context, t *task) error {
 	switch {
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
-		w.publishState() // The region is no longer eligible to lead handles.
+		w.publishState() // Announce the full disk, which makes the region ineligible as a leader.
 	case !store.IsStatementError(err):
 		return err
 	}

@@ -116,8 +116,8 @@ func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 	return e.Deps
 }
 
-// dependenciesApplied reports whether the vector applied includes all dependencies in the vector needs, except those
-// that are permanently lost. The parameter since is when this region learned of the dependencies.
+// dependenciesApplied reports whether all of requiredDeps are applied or permanently lost. learnedAt is when this
+// region learned of them.
 func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time) bool {
 	var lost region.Position
 	for log, seq := range needs {
@@ -150,7 +150,7 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 		if len(log.entries) == 0 {
 			log.entries = nil
 			p := w.session.Positions()[origin]
-			w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || p.Stored > p.Applied && !log.hasUnreadableEntry // The inbox has further entries.
+			w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || p.Stored > p.Applied && !log.hasUnreadableEntry // The database may hold unapplied entries that are not queued in memory.
 			continue
 		}
 		if on, blocked := firstMissingDep(w.dependencies(log.entries[0]), w.applied); blocked {
@@ -163,7 +163,7 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 	return waiting
 }
 
-// firstMissingDep returns the first dependency in the vector needs that is not applied yet, and whether there is one.
+// firstMissingDep returns the first position in requiredDeps that is not applied yet, and whether there is one.
 func firstMissingDep(needs, applied crdt.Vector) (region.Position, bool) {
 	for _, origin := range needs.Origins() {
 		if applied[origin] < needs[origin] {

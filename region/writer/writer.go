@@ -37,17 +37,17 @@ type Writer struct {
 
 	mu               sync.Mutex
 	acceptsWrites    bool          // whether writes are accepted
-	deliveriesOpen   chan struct{} // closed, to release waiters, for as long as the writer accepts entries from peers
+	deliveriesOpen   chan struct{} // a channel that is closed while the writer accepts entries from peers
 	reportedRollback reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
 	session               Session
 	ownLogRecovery        recovery.LogMachine
-	escrowAccountInUse    crdt.Origin                   // the latest escrow account that may have received stock through this database
+	escrowAccountInUse    crdt.Origin                   // the latest escrow account that this database has used; stock in an unused account reveals a rollback
 	hadSession            bool                          // whether this process has opened a session before
 	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
 	entryDepsByRegion     map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
-	lastEntryNeedingAck   region.Position               // the last entry written here for which a client waits for a peer's acknowledgement
+	lastEntryNeedingAck   region.Position               // the latest local entry whose client waits for replication to a peer
 	currentRequest        *writeRequest                 // the request whose writes go into the next group commit, or nil
 	pendingDeliveries     []*delivery                   // the batches of entries received from peers that are not stored yet
 	unappliedQueues       map[crdt.Origin]*unappliedQueue
@@ -139,7 +139,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 		return err
 	}
 	defer w.noteRecoveryEvent(recovery.SessionClosed, session)
-	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // An earlier process may have used this escrow account, so stock in it is no sign of a rollback.
+	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // After a normal restart the account may hold stock, which must not be mistaken for a rollback.
 		w.escrowAccountInUse = account.Name
 	}
 	if w.savedPins, err = session.ReadAllRegionPins(confirming); err != nil {
