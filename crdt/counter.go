@@ -46,8 +46,7 @@ func (pn PN) add(by int64) (PN, bool) {
 	return pn, true
 }
 
-// Value returns the counter's value: all increments minus all decrements. The result is a big integer, because the
-// totals of sixteen origins can overflow an int64.
+// Value returns all increments minus all decrements. The sum over many origins may not fit in an int64.
 func (c Counter) Value() *big.Int {
 	sum, part := new(big.Int), new(big.Int)
 	for _, pn := range c {

@@ -1,16 +1,13 @@
 package crdt
 
-// JoinRegister merges the registers a and b of two replicas whose version vectors are av and bv, and returns the
-// winning write.
-//
-// It reports the losing write only if the winner's replica has not applied that write, which proves that the two writes
-// were concurrent. Otherwise the vectors cannot distinguish a conflict from an ordinary overwrite.
+// JoinRegister merges the registers a and b of two replicas whose version vectors are av and bv. It returns the winning
+// write. It also reports the losing write if the vectors prove that the two writes were concurrent.
 func JoinRegister(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	winner, loser, applied := a, b, av
 	if a.Compare(b.Meta) < 0 {
 		winner, loser, applied = b, a, bv
 	}
-	if applied[loser.Origin] >= loser.Seq { // also true if loser is empty or equals winner
+	if applied[loser.Origin] >= loser.Seq { // the winner's replica has already applied the losing write, so there is no conflict to report
 		return winner, Loss{}, false
 	}
 	return winner, Loss{Loser: loser, Winner: winner, Verdict: Concurrent}, true
@@ -36,11 +33,9 @@ func JoinField(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	return JoinRegister(a, b, av, bv)
 }
 
-// JoinDots merges the dots a and b of one tag from two states whose version vectors are av and bv. A dot that only one
-// state stores survives if the other state has not applied its add; otherwise the other state has removed the dot. This
-// is the join of Bieniusa et al. (2012), with the vector as the causal context of Almeida et al. (Delta State
-// Replicated Data Types, 2018). Of two dots from one origin the later survives, because the state that stores it has
-// applied the earlier one too.
+// JoinDots merges two replicas' additions of one tag to an OR-Set (Bieniusa et al., 2012). av and bv are the replicas'
+// version vectors. If a replica has applied an addition but no longer stores it, the addition was removed or
+// superseded, and JoinDots drops it. All other additions are kept.
 func JoinDots(a, b Dots, av, bv Vector) Dots {
 	var joined Dots
 	for _, d := range a {

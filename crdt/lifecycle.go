@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Deletion is the tombstone of a whole record. The deletions of a record are ordered by a rank, and the highest wins. A
-// deletion ranks above every deletion of that record that the deleting region had applied.
+// Deletion is the tombstone of a whole record. Of several deletions of one record, only one wins. A deletion always
+// wins against the deletions that causally precede it.
 type Deletion struct {
 	Meta
 	// Expired is true if the record was deleted because its TTL had passed. Several regions may write a deletion for
@@ -27,16 +27,14 @@ type Deletion struct {
 //
 // If the region stores no previous deletion, the stamp is 0, and causal dependencies determine the order.
 type ExpiryRank struct {
-	// Expiry is the time at which the record expired. It is never 0, and never earlier than the deletion's own
-	// timestamp.
+	// Expiry is the time at which the record expired. It is at least the deletion's timestamp, and never 0.
 	Expiry Stamp
 	// Previous is the log entry of the record's preceding deletion. It is zero if the deleting region stored no earlier
 	// deletion.
 	Previous Dot
 }
 
-// Start returns the timestamp at which the deletion ends the old record and a recreated record (the next generation)
-// may begin.
+// Start returns the timestamp at which the deletion takes effect.
 func (d Deletion) Start() Stamp { return max(d.Stamp, d.Expiry) }
 
 // causallyFollows reports whether d causally follows e, that is, whether the region that wrote d had applied e.
@@ -69,14 +67,13 @@ func (d Deletion) compare(e Deletion) int {
 	case e.Expiry != 0 && d.Saw(Meta{Origin: e.Previous.Origin, Seq: e.Previous.Seq}):
 		return 0
 	}
-	// The deletions are concurrent, and e wins. The region that wrote d stored no earlier tombstone, and a tombstone is
-	// collected only after every region has applied it. So e has seen every deletion that d has seen, and either
-	// expires a later incarnation of the record or was requested by a client.
+	// The deletions are concurrent. d has no timestamp, so its region had purged all earlier tombstones. Purging waits
+	// for every region, so e also follows those earlier deletions. Thus e is either a later expiry or a client's
+	// deletion, and wins.
 	return -1
 }
 
-// tieBreakRank orders deletions with equal timestamps: first TTL deletions with an ExpiryRank, then other TTL
-// deletions, then deletions that a client requested.
+// tieBreakRank orders deletions with equal timestamps. A client's deletion ranks above those caused by a TTL.
 func (d Deletion) tieBreakRank() int {
 	switch {
 	case d.Expiry != 0:
@@ -105,7 +102,7 @@ func (l Lifecycle) Stamp() Stamp {
 	return l[0].Stamp
 }
 
-// Latest returns the deletion of l that has the latest Start. It returns the zero Deletion if there is none.
+// Latest returns the deletion that took effect last, or the zero Deletion if there is none.
 func (l Lifecycle) Latest() (latest Deletion) {
 	for i, d := range l {
 		if i == 0 || d.Start() > latest.Start() {

@@ -22,8 +22,7 @@ func (o Origin) String() string {
 	return o.Region + "." + strconv.FormatUint(uint64(o.Epoch), 10)
 }
 
-// FirstUnsynced is the lowest epoch number that can mark a log as written before its region had synchronized with a
-// peer; see Origin.Unsynced.
+// FirstUnsynced is the lowest epoch for which Origin.Unsynced can be true.
 const FirstUnsynced = 1 << 16
 
 // Unsynced reports whether the region wrote this log before it had synchronized with any peer. The region may then have

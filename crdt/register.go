@@ -34,8 +34,7 @@ const (
 	Removed
 )
 
-// Verdicts lists every reason for which a write can be dropped, in the column order of the ledger table that counts
-// such writes.
+// Verdicts lists every reason for which a write can be dropped, in the order of the ledger's columns.
 func Verdicts() []Verdict { return []Verdict{Superseded, Concurrent, ClockSkew, Removed} }
 
 // String returns the name used in the ledger, in metrics and in the conflicts table.

@@ -12,9 +12,8 @@ type Share struct {
 	PN           // the running totals, including the deleted part
 	Taken PN     // the part of the totals that deletions have removed
 	Born  uint64 // the sequence number of the log entry that started this share; may be 0 for an origin's first share
-	// Ended records which deletions removed this entire share of the counter: for each deleting origin, the sequence
-	// number of its first such log entry. It is nil while part of the share remains. The map is never modified in
-	// place.
+	// Ended holds the log position of each origin's first deletion of this entire share. It is nil unless the share is
+	// fully deleted. The map is never modified in place.
 	Ended Vector
 }
 
@@ -26,8 +25,8 @@ func (s Share) Equal(t Share) bool {
 	return s.PN == t.PN && s.Taken == t.Taken && s.Born == t.Born && maps.Equal(s.Ended, t.Ended)
 }
 
-// fullDeletionSeenBy reports whether an event causally follows a deletion of this entire counter share. The event is
-// described by its log and its dependencies, deps.
+// fullDeletionSeenBy reports whether the share was fully deleted causally before an event with the given log and
+// dependencies.
 func (s Share) fullDeletionSeenBy(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
@@ -100,9 +99,8 @@ func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	c[write.Origin] = s.join(Share{PN: pn})
 }
 
-// Take applies a deletion to the counter: it subtracts the per-origin totals that the deleting region had observed,
-// given in seen. It skips an origin that has since restarted its totals from 0, because the observed totals no longer
-// apply to that origin.
+// Take applies a deletion to the counter by subtracting the totals that the deleting region had observed. It skips any
+// origin that has since restarted its totals from 0.
 func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	for o, pn := range seen {
 		if s, known := c[o]; known && (o == deletion.Origin || deps[o] >= s.Born) {
@@ -111,8 +109,8 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	}
 }
 
-// Collect garbage-collects the counter's fully deleted per-origin shares, if every region has applied the deletion
-// according to the vector stable. It reports whether fully deleted shares remain for a later call.
+// Collect drops the counter's fully deleted shares once every region has applied their deletion. stable is the version
+// vector that all regions have applied. Collect reports whether any fully deleted shares remain.
 func (c Shares) Collect(stable Vector) (remain bool) {
 	for o, s := range c {
 		if s.fullDeletionSeenBy(Origin{}, stable) {

@@ -20,17 +20,16 @@ func StampAt(t time.Time) Stamp { return Stamp(max(0, t.UnixMilli()) << logicalC
 // Time returns the physical part of s.
 func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> logicalCounterBits) }
 
-// Next returns the stamp for a write that replaces a write with stamp s. The result is not behind the physical clock,
-// and is greater than s, so a write wins against the writes that it has seen regardless of clock skew.
+// Next returns the stamp for a write that replaces a write with stamp s. The result is greater than s, regardless of
+// clock skew, and is never behind the physical clock.
 //
-// If s is more than a second ahead of the physical clock, a wrong clock produced it. Returning s+1 would then give all
-// concurrent overwrites the same stamp. Next therefore encodes the current millisecond in the low bits, so that the
-// later overwrite still wins.
+// A wrong clock may have put s more than a second into the future. All concurrent overwrites would then tie at s+1. To
+// let the later overwrite win, Next encodes the current millisecond in the low bits.
 func (s Stamp) Next(physical time.Time) Stamp {
 	const (
 		second        = 1000 << logicalCounterBits
-		wrapMillis    = 1 << 24 // milliseconds until the low bits wrap around: 4.7 hours
-		maxSkewMillis = 10_000  // milliseconds by which the previous writer's clock may have been ahead of the local clock
+		wrapMillis    = 1 << 24 // the time encoded in a stamp's low 24 bits wraps around after 4.7 hours
+		maxSkewMillis = 10_000  // the tolerated difference between two writers' clocks
 	)
 	next := max(s+1, StampAt(physical))
 	if next <= StampAt(physical)+second {
@@ -76,8 +75,7 @@ func (m Meta) Compare(o Meta) int {
 	)
 }
 
-// SeenBy reports whether the write m causally precedes another write, given that other write's origin (by) and
-// dependencies (deps).
+// SeenBy reports whether the write m causally precedes a write with the given origin and dependencies.
 func (m Meta) SeenBy(by Origin, deps Vector) bool {
 	return m.Origin == by || deps[m.Origin] >= m.Seq
 }

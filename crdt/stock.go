@@ -92,8 +92,7 @@ func (s Stock) Sales(account Origin) (n int64) {
 	return n
 }
 
-// String lists the totals in sorted order, as in "us added us 9,us given eu us.2 3". Each item has the account, the
-// move, the counterpart account if there is one, the log and the total.
+// String lists the totals, sorted and separated by commas. Each has the form "ACCOUNT MOVE [OTHER_ACCOUNT] LOG TOTAL".
 func (s Stock) String() string {
 	lines := make([]string, 0, len(s))
 	for line, total := range s {

@@ -20,8 +20,7 @@ type Assignment struct {
 	// as durable. The list is used if one voter is a witness, which stores no data. If the list is empty, any majority
 	// suffices.
 	RequiredReplicas []string `json:"holders,omitempty"`
-	// JoiningReplica is a region that was just added to RequiredReplicas and is still catching up. It may lack earlier
-	// writes, so it cannot be a leader yet.
+	// JoiningReplica is a new member of RequiredReplicas. It cannot be a leader until it has caught up.
 	JoiningReplica string `json:"joining,omitempty"`
 	// NeedsUnanimity is true for the first assignment on which the regions vote. All members must accept that
 	// assignment, not just a majority, because a region that has not seen it still follows the static owners in

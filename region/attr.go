@@ -6,12 +6,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// All processes log with the same attributes. The last three identify an entry, so that one write can be followed
-// through all regions:
-//
-//	region               the region that the process belongs to
-//	peer                 the other region concerned
-//	origin, epoch, seq   the entry; without seq the log
+// All processes use the same slog attributes, so that one write can be followed through all regions. "region" is the
+// process's own region, and "peer" is the other region involved. "origin" and "epoch" identify a replication log, and
+// "seq" an entry in that log.
 
 // OriginAttr returns the slog attributes that identify a log: origin=us epoch=1.
 func OriginAttr(o crdt.Origin) slog.Attr {

@@ -66,7 +66,7 @@ func (c Class) Pinnable() bool { return c != Handle && c != Erasures }
 // counters cannot.
 func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.MinFormat() > 0 }
 
-// Op is the operation of a Write. The comment on each constant names the fields of Write that the operation uses.
+// Op is the operation of a Write.
 type Op uint8
 
 const (
@@ -79,7 +79,7 @@ const (
 	ReleaseHandle                      // releases the unique name Write.Key if the claimant in Write.Value holds it
 	SpliceText                         // edits a text: replaces the character range Write.Text with the string Write.Value
 	DeleteRecord                       // deletes the record Key of RecordClass
-	ExpireRecord                       // deletes an expired record, if its expiry still equals Write.Value and was set within Write.BaseVersion
+	ExpireRecord                       // deletes an expired record, unless its expiry has changed since the caller read it
 	UnreserveHandle                    // cancels the reservation that an atomic batch holds on the unique name Write.Key
 	AtomicBatch                        // commits all of Write.BatchWrites, or none
 	StartErasure                       // starts erasing the data that Write.Erasure selects; Write.Key is the erasure's ID
@@ -87,9 +87,9 @@ const (
 	BeginErasureStage                  // advances the erasure with the ID Write.Key to its next stage, after all regions have finished the previous one
 	AddStock                           // adds Write.Amount units to the stock counter Write.Key
 	TakeStock                          // sells Write.Amount units of the stock counter Write.Key
-	TransferStock                      // gives a peer half of this region's stock units, capped by StockArgs.MaxTransfer but at least Write.Amount
+	TransferStock                      // moves stock units from this region's escrow account to a peer's
 	ReleaseFrozenStock                 // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
-	RemoveOrphanedExpiry               // removes the expiry that a deleted or emptied record left behind, if Write.BaseVersion includes the emptying write
+	RemoveOrphanedExpiry               // removes the leftover expiry of a record that was deleted or emptied
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.

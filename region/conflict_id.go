@@ -14,7 +14,7 @@ import (
 // was lost, restored or copied continues in a new epoch (I14).
 type ConflictID struct {
 	Region string
-	Number int64 // the conflict's serial number in its region; each database epoch starts at FirstConflictNumber; below math.MaxInt64
+	Number int64 // a serial number that is unique within the region; below math.MaxInt64
 }
 
 // FirstConflictNumber returns the number of the first conflict in an epoch.
@@ -42,7 +42,7 @@ func (id *ConflictID) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// ParseConflictID reads the text form.
+// ParseConflictID parses an ID such as "us-17".
 func ParseConflictID(text string) (ConflictID, error) {
 	at := max(strings.LastIndexByte(text, '-'), 0)
 	log, err := crdt.ParseOrigin(text[:at])

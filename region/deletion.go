@@ -9,15 +9,10 @@ import (
 	"github.com/pangea-db/pangea/crdt/wire"
 )
 
-// A deletion event is encoded as
+// A deletion event is encoded as its class, its stamp, an "expired" flag, and the list of deleted counter totals. If
+// Event.UsesGenerationFormat is set, an optional crdt.ExpiryRank follows.
 //
-//	class · stamp · 1 if the record has expired, or 0 · deleted counter shares (count; origin, P and N of each)
-//
-// If Event.UsesGenerationFormat is set, the deletion continues with 0, or with 1 and its crdt.ExpiryRank:
-//
-//	stamp of the expiry · entry of the previous deletion, or 0 · the origin of that entry, unless it is 0
-//
-// An expiry event is encoded as its class, followed by a stamp and a nullable value.
+// An expiry event is encoded as its class, its stamp and a nullable value.
 
 func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
 	b = binary.AppendVarint(append(b, byte(ev.RecordClass)), int64(ev.Stamp))

@@ -32,8 +32,8 @@ type Erasure struct {
 	Stage           ErasureStage  `json:"stage"`
 	Subject                       // the keys and prefixes to erase; discarded once the records are deleted
 	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // an upper bound on the log entries that may contain the erased data; set only in StageAgingOut
-	StageFinishedIn []crdt.Origin `json:"finished,omitempty"` // the logs of the regions that have finished the current stage, sorted
-	Matched         *MatchCounts  `json:"matched,omitempty"`  // how much data matched when the erasure was requested; the older build 528b526a drops this field
+	StageFinishedIn []crdt.Origin `json:"finished,omitempty"` // the regions that have finished the current stage, each identified by its log; sorted
+	Matched         *MatchCounts  `json:"matched,omitempty"`  // how much data matched when the erasure was requested; nil if an older build has dropped the counts
 }
 
 // MatchCounts counts the records and handles (unique names) that matched an erasure request, or its preview, in the
@@ -42,8 +42,8 @@ type MatchCounts struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
-	// Unmatched is the number of prefixes and keys that matched nothing. It is set only if something else matched and
-	// the count is complete.
+	// Unmatched is the number of prefixes and keys that matched no data. It is left at 0 if nothing matched at all, or
+	// if counting stopped early.
 	Unmatched int `json:"unmatched,omitempty"`
 }
 
@@ -68,8 +68,8 @@ func (e *Erasure) FinishedBy(name string) bool {
 	return slices.ContainsFunc(e.StageFinishedIn, func(log crdt.Origin) bool { return log.Region == name })
 }
 
-// Join merges two states of one erasure. The state with the later stage wins, and states in the same stage are united.
-// The match counts are kept from whichever state has them.
+// Join merges two replicas of an erasure's state. The later stage wins. Within one stage, the progress of both is
+// combined.
 func (e *Erasure) Join(f *Erasure) *Erasure {
 	switch {
 	case e == nil || f == nil:

@@ -31,8 +31,7 @@ const (
 	StockSet      Kind = 13 // raises the running totals of a stock counter to the values in Event.Stock
 )
 
-// generationalKindOffset encodes the flag Event.UsesGenerationFormat without an extra byte. If the flag is set, the
-// offset is added to the kind byte of a RecordDelete or ExpirySet event.
+// generationalKindOffset is added to an event's encoded kind to signal that Event.UsesGenerationFormat is set.
 const generationalKindOffset = 5
 
 // Class returns the data class that events of kind k change, or 0 if k applies to several classes.

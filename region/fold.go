@@ -8,11 +8,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// NormalizeHandleName returns the canonical form in which a handle's name is stored and compared: Unicode normalization form C without
-// invisible characters, except those that affect the shape of adjacent emoji or script. It folds neither case nor
-// look-alike characters of different alphabets.
+// NormalizeHandleName returns the canonical form of a handle (unique name). It applies Unicode NFC and removes
+// invisible characters, except those that affect rendering. Case and look-alike characters are preserved.
 func NormalizeHandleName(name string) string {
-	for folded := normalizeOnce(name); folded != name; folded = normalizeOnce(name) { // normalization may change which character precedes an invisible one
+	for folded := normalizeOnce(name); folded != name; folded = normalizeOnce(name) { // repeat until stable, because one pass can make further invisible characters removable
 		name = folded
 	}
 	return name
@@ -42,8 +41,7 @@ func isInvisible(r rune) bool {
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, r)
 }
 
-// firstHebrewRune is the first code point after the Latin, Greek and Cyrillic blocks, whose glyphs do not depend on the
-// following character.
+// firstHebrewRune is the first code point after Latin, Greek and Cyrillic, which need no contextual glyph shaping.
 const firstHebrewRune = 0x590
 
 // affectsShaping reports whether r changes how adjacent characters are rendered, as in many emoji and in Persian.

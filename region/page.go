@@ -60,9 +60,8 @@ type Range struct {
 	Descending bool
 	Limit      int
 	Now        time.Time // records that have expired by this time are omitted
-	// MaxSkippedRows bounds the work for one page. It limits how many rows the scan may skip, such as those of expired
-	// or deleted records that await garbage collection. At the limit the page ends, even if it is empty. The limit must
-	// be at least 1.
+	// MaxSkippedRows limits how many expired or deleted rows the scan may skip. At the limit the page ends, even if it
+	// is empty. The limit must be at least 1.
 	MaxSkippedRows int
 }
 
@@ -72,7 +71,7 @@ func (r Range) Bounds() (from, below string) {
 	switch {
 	case r.After == "":
 	case !r.Descending:
-		from = max(from, r.After+"\x01") // keys have no control characters
+		from = max(from, r.After+"\x01") // the lowest possible key after r.After, since keys contain no NUL
 	case below == "" || r.After < below:
 		below = r.After
 	}

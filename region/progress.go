@@ -40,8 +40,8 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 	return v
 }
 
-// AppliedFormat returns the format version that a build must support to use the snapshot's state. It returns 0 if that
-// state needs nothing from format.Deletion or later.
+// AppliedFormat returns the format version that a build must support to use the snapshot's data. Versions older than
+// format.Deletion are reported as 0.
 func (h SnapshotHeader) AppliedFormat() format.Version {
 	if !h.HasDeletions {
 		return 0

@@ -18,24 +18,24 @@ type Report struct {
 	Head                LogHead               `json:"head"`                // the last entry of the sender's current log
 	Stored              crdt.Vector           `json:"-"`                   // the log entries that the sender has durably stored, applied or not; peers treat this as an acknowledgement
 	Applied             crdt.Vector           `json:"-"`                   // the entries that are visible to the sender's readers
-	MissingDeps         crdt.Vector           `json:"-"`                   // the entries that the sender lacks and on which its stored entries depend
+	MissingDeps         crdt.Vector           `json:"-"`                   // log entries that the sender must receive before it can apply the entries that it has stored
 	AppliedEventCounts  crdt.Vector           `json:"-"`                   // for each log, the number of events that the sender has applied
 	FirstRetained       crdt.Vector           `json:"-"`                   // the first entry of each log that the sender still retains
 	Ready               bool                  `json:"ready"`               // the sender serves clients
 	NeedsSnapshot       bool                  `json:"needs,omitempty"`     // the sender needs a snapshot and can install one; it may still be serving
 	Leaving             bool                  `json:"leaving,omitempty"`   // the sender was removed from topology.yaml, and waits until its peers store all of its entries
-	LogUnverified       bool                  `json:"unproven,omitempty"`  // the sender has not yet confirmed with its peers that its database has the end of its own log (I14)
+	LogUnverified       bool                  `json:"unproven,omitempty"`  // the sender has not yet ruled out that its own log was rolled back (I14)
 	ReplayingOwnStream  bool                  `json:"salvaging,omitempty"` // the sender is still reading its own NATS stream to recover log entries that its database may have lost
 	MayLackHandleWrites bool                  `json:"doubtful,omitempty"`  // the sender's database may lack claims or releases of handles (unique names) that a peer stores
 	MayLackDeletions    bool                  `json:"unmet,omitempty"`     // the sender may have been restored from a backup, and may lack deletions whose tombstones its peers have purged
 	ApplyStalled        bool                  `json:"stalled,omitempty"`   // the sender's latest attempt to merge remote entries failed
-	EscrowEpoch         uint32                `json:"till,omitempty"`      // the epoch in which the sender opened the escrow account from which it sells stock; older builds send 0
+	EscrowEpoch         uint32                `json:"till,omitempty"`      // identifies the sender's current escrow account for selling stock; older builds send 0
 	FreshnessRound      uint64                `json:"round"`               // incremented whenever the sender asks its peers for fresh reports, to check that it has caught up (I13)
 	Format              format.Version        `json:"format,omitempty"`    // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
 	SentAt              time.Time             `json:"sent_at"`             // the send time, by the sender's physical clock
-	Heartbeat           time.Time             `json:"beat,omitzero"`       // a watermark: the reported log head includes all writes begun before this time on the sender's clock; zero from older builds
+	Heartbeat           time.Time             `json:"beat,omitzero"`       // all writes that the sender began before this time are in its log, up to Head; zero from older builds
 	Echoes              map[string]ReportEcho `json:"echoes,omitempty"`
-	Decommissioning     []string              `json:"parting,omitempty"` // regions that were removed from the sender's topology.yaml, but whose log entries the sender may still store
+	Decommissioning     []string              `json:"parting,omitempty"` // removed regions from which the sender may still accept log entries
 
 	// Checksums holds the running checksum of each peer's current log, up to the last entry that the sender has stored.
 	// A mismatch shows that the log has forked.
@@ -48,10 +48,10 @@ type Report struct {
 	Pins Pins `json:"pins,omitempty"`
 
 	Vote                  *Vote             `json:"vote,omitempty"`     // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
-	VoteWithheld          bool              `json:"withheld,omitempty"` // the sender cannot confirm its Paxos state right now, so a nil Vote does not mean that the state was lost
+	VoteWithheld          bool              `json:"withheld,omitempty"` // the sender is temporarily omitting its Paxos state; a nil Vote then does not mean that the state is lost
 	Proposal              *Proposal         `json:"proposes,omitempty"` // the sender's current Paxos proposal, or nil
 	EligibleToLead        bool              `json:"able,omitempty"`     // the sender can be elected as a leader for handles (unique names)
-	ResignedTerms         map[string]uint64 `json:"resigned,omitempty"` // the latest term in which the sender gave up leading a group of shards, keyed by the group's home region
+	ResignedTerms         map[string]uint64 `json:"resigned,omitempty"` // for each group of shards, the last term in which the sender resigned as leader; keyed by home region
 	NormalizesHandleNames bool              `json:"folds,omitempty"`    // the sender's build applies Unicode normalization to handles (unique names)
 	LeadershipProbe       uint64            `json:"ask,omitempty"`      // a number that peers send back at once, to confirm that they still accept the sender as leader; 0 from older builds
 }
@@ -85,9 +85,9 @@ type ReportEcho struct {
 	Instance        string    `json:"instance"`          // the ID of the peer process whose status report is acknowledged; "" if none can be acknowledged yet
 	FreshnessRound  uint64    `json:"round"`             // copied from the acknowledged status report, so that the peer can recognize a fresh response
 	Epoch           uint32    `json:"epoch,omitempty"`   // the peer's highest known epoch; 0 if unknown
-	PreviousEpoch   uint32    `json:"former,omitempty"`  // the peer's highest database epoch that was known before the peer's latest restart
+	PreviousEpoch   uint32    `json:"former,omitempty"`  // the peer's highest known epoch before its latest restart
 	LeadershipProbe uint64    `json:"ask,omitempty"`     // copied from the peer's latest status report, so that the peer can confirm that it is still the leader
-	Promised        Ballot    `json:"promised,omitzero"` // reminds the peer of a Paxos promise that it has lost, as after a restore; zero if it has lost none
+	Promised        Ballot    `json:"promised,omitzero"` // a Paxos promise that the peer made but has lost, for example in a restore; otherwise zero
 	SentAt          time.Time `json:"sent_at"`           // when the report was sent, by the clock of its sender
 	ReceivedAt      time.Time `json:"received_at"`       // when the report arrived, by the clock of its receiver
 }
@@ -101,8 +101,7 @@ type Lag struct {
 	// OriginUnreachable is true if the region that writes the log is reachable neither directly nor through a peer. Age
 	// is then the time since the last contact.
 	OriginUnreachable bool
-	// RelayPeer is the peer from which this region learns the log's latest position while the region that writes the
-	// log is not directly reachable.
+	// RelayPeer is the peer that reports the log's position while the writing region is not directly reachable.
 	RelayPeer string
 	// TimeToCatchUp estimates when the lag will reach zero, from the recent write and apply rates. It is negative while
 	// unknown: during the first second, and while the lag is not shrinking.

@@ -29,7 +29,7 @@ type HandleState struct {
 
 // ParseHandleState decodes the holder and the reservation of a handle (unique name) from its stored register.
 func ParseHandleState(r crdt.Register) HandleState {
-	claimant, batch, _ := strings.Cut(r.Value, "\t") // claimants never contain control characters
+	claimant, batch, _ := strings.Cut(r.Value, "\t") // the tab is a safe separator, because a claimant's ID cannot contain one
 	return HandleState{claimant, BatchID(batch), Position{r.Origin, r.Seq}}
 }
 
@@ -55,8 +55,7 @@ func (r *Reservation) Error() string {
 
 func (r *Reservation) Unwrap() error { return ErrUnavailable }
 
-// Reservation returns the reservation of the handle, whose name the caller supplies, or nil if the handle is not
-// reserved.
+// Reservation returns the reservation of the handle with the given name, or nil if there is none.
 func (h HandleState) Reservation(name string) *Reservation {
 	if h.ReservedFor == "" {
 		return nil

@@ -13,10 +13,9 @@ import (
 // must also list the character ranges that the edit removes.
 const MaxEditBytes = MaxEntryBytes / 2
 
-// A text edit is encoded as
-//
-//	removed characters (number of ranges; origin, first number and count of each) ·
-//	inserted text · if there is any: its first number · 0, or 1 and the character before it (origin and number)
+// A text edit is encoded as its removed ranges, followed by the inserted text. Each range has an origin, a first
+// character number and a length. A non-empty insertion is followed by its first character number and, optionally, the
+// ID of the preceding character.
 
 func appendSplice(b []byte, op *text.Op, table []crdt.Origin) []byte {
 	b = binary.AppendUvarint(b, uint64(len(op.Remove)))

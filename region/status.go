@@ -83,7 +83,7 @@ type LagStatus struct {
 type HandleStatus struct {
 	Shards          int    `json:"shards"`           // the total number of shards across all regions
 	OwnedShards     string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
-	Durability      string `json:"durability"`       // where a claim is stored before it is acknowledged: "peer", or "local" while the region replicates to no peer
+	Durability      string `json:"durability"`       // "peer" if name claims are replicated before they are acknowledged, or "local" if they are not
 	AcceptsClaims   bool   `json:"decides"`          // if false, requests to claim a handle (unique name) are rejected with 503
 	RejectionReason string `json:"reason,omitempty"` // why requests to claim a handle (unique name) are rejected
 }

@@ -34,7 +34,7 @@ func (t EscrowAccount) ForNewLog(log crdt.Origin) EscrowAccount {
 // EscrowAccounts is a region's knowledge of the current escrow account of every region.
 type EscrowAccounts struct {
 	Own         crdt.Origin
-	LogVerified bool // this region has ruled out a rollback of its log, so its next write will not open a new escrow account
+	LogVerified bool // this region has ruled out a rollback of its log, and will therefore keep its escrow account
 	Peers       []PeerAccount
 }
 
@@ -42,7 +42,7 @@ type EscrowAccounts struct {
 type PeerAccount struct {
 	Name        crdt.Origin
 	Epoch       uint32 // the peer's current epoch; 0 if the peer has not reported
-	LogVerified bool   // the peer has ruled out a rollback of its log, so its next write will not open a new escrow account
+	LogVerified bool   // the peer has ruled out a rollback of its log, and will therefore keep its escrow account
 	Available   bool   // the peer is reachable and serves clients
 }
 
@@ -55,9 +55,9 @@ func (t EscrowAccounts) IsFrozen(account crdt.Origin) bool {
 	})
 }
 
-// IsCurrentPeerAccount reports whether account is a peer's current account according to that peer's latest report. Only such an
-// account may receive transfers (I18): after losing its database, a region could reuse the name of an unreported
-// account and sell its units twice.
+// IsCurrentPeerAccount reports whether a peer's latest status report names account as its escrow account. Only such an
+// account may receive transfers (I18). A region that loses its database could reopen an unreported account, and would
+// then sell the transferred units twice.
 func (t EscrowAccounts) IsCurrentPeerAccount(account crdt.Origin) bool {
 	return slices.ContainsFunc(t.Peers, func(p PeerAccount) bool { return p.Name == account })
 }
@@ -120,12 +120,8 @@ type ShortageError struct {
 	Key       string
 	Requested int64
 	StockLevel
-	// Region names the region whose units the purchase could not obtain. It is the region of the largest other escrow
-	// account in the first of these groups that has any units:
-	//
-	//   - abandoned (frozen) accounts, if the purchase needs their units
-	//   - accounts of unavailable regions
-	//   - all accounts in use
+	// Region is the other region to blame for the shortage: the one that holds the most units. If the purchase needs
+	// units from abandoned escrow accounts, only those count. Otherwise unavailable regions are blamed first.
 	Region string
 }
 

@@ -68,11 +68,11 @@ func disjointKeyRanges(prefixes, keys []string) (apart []KeyRange) {
 		all = append(all, KeyRange{prefix, prefixEnd(prefix)})
 	}
 	for _, key := range keys {
-		all = append(all, KeyRange{key, key + "\x01"}) // keys have no control characters
+		all = append(all, KeyRange{key, key + "\x01"}) // this range contains only key, since keys contain no NUL
 	}
 	slices.SortFunc(all, func(a, b KeyRange) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.Below, a.Below)) })
 	for _, s := range all {
-		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // otherwise the previous span contains s
+		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // skip a range that is nested in the previous one
 			apart = append(apart, s)
 		}
 	}

@@ -7,6 +7,6 @@ type RollbackSuspicion int16
 const (
 	NoSuspicion            RollbackSuspicion = iota
 	SuspectUnconfirmedLogs                   // no reachable peer could confirm that the database has everything that this region wrote earlier
-	SuspectEmptyDatabase                     // the database started empty, and not all peers have confirmed that the region is new rather than wiped
+	SuspectEmptyDatabase                     // the database started empty, and may have been wiped; not all peers have confirmed that the region is new
 	SuspectRollback                          // the database is known to be rolled back or replaced, so the missing entries must be fetched
 )

@@ -38,7 +38,7 @@ func (w World) RegionsRemovedIn(next World) []string {
 type WorldStatus struct {
 	Region            string   `json:"region"`  // the responding region
 	OwnersElected     bool     `json:"agreed"`  // true if the shard owners were elected; false if they come from topology.yaml
-	AssignmentVersion uint64   `json:"version"` // the version of the elected assignment of shards to leaders; 0 if there has never been one
+	AssignmentVersion uint64   `json:"version"` // the version of the elected leader assignment; 0 before the first election
 	Members           []string `json:"members"` // the voting members
 	// TopologyDigest is a hash of regions, shards and owners in this region's topology.yaml.
 	TopologyDigest  string       `json:"topology"`

@@ -100,9 +100,9 @@ type Idempotency struct {
 	Flags RequestFlags
 }
 
-// RequestFlags encodes the parts of a request that Idempotency.Hash omits: whether the record must exist, and whether
-// the request sets, removes or keeps the expiry. The expiry time is excluded, because a retry may recompute it from a
-// TTL. The values are stored in the database. Zero means unknown: builds up to 528b526a stored none.
+// RequestFlags is stored with an idempotency key to detect reuse of the key with different options. It records whether
+// the record must exist, and whether the expiry is set, removed or kept. It omits the expiry time, which may differ in
+// a retry. Zero means that an older build stored no flags.
 type RequestFlags uint8
 
 // RequestFlagsOf returns the flags of a request with the given expiry and precondition.
@@ -132,7 +132,7 @@ const (
 	HandleFree                           // the handle to release is not claimed
 )
 
-// Result is the result of a write.
+// Result is the outcome of a write, with the value and log position to report to the client.
 type Result struct {
 	Outcome Outcome
 	Value   string // a counter's new value, a StockLevel, or the holder of a handle (unique name); for a batch, see BatchValues

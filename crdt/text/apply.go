@@ -7,9 +7,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Apply applies an edit to the document. The dot identifies the edit's log event. seen is the version vector that the
-// writing region had applied before the edit's log entry, including its own log. The document retains that vector, so
-// the caller must not modify it.
+// Apply applies an edit that was logged at the given dot. deps is the version vector that the writing region had
+// applied, including its own log. The caller must not modify deps afterwards.
 func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 	for _, l := range op.Remove {
 		d.removeRange(l, by.Origin, by.Seq)
@@ -64,9 +63,9 @@ func (d *Document) findPredecessor(left *runNode, r *Run) *runNode {
 	}
 	right := left.nextSeenByAuthorOf(r)
 	if right != nil && d.isInsertionDescendant(right, left) && !right.prev.authorSaw(&right.Run) {
-		return right.prev // there is no concurrent insertion directly before right
+		return right.prev // fast path: insert directly before the right neighbour, where no concurrent insertion competes
 	}
-	at, behind := left, false // behind is true while the scanned run tentatively sorts after the new run
+	at, behind := left, false
 	for n := left.next; n != right && d.isInsertionDescendant(n, left); n = n.next {
 		if n.After == left.lastID() {
 			theirs := n.nextSeenByAuthorOf(&n.Run)
@@ -82,8 +81,8 @@ func (d *Document) findPredecessor(left *runNode, r *Run) *runNode {
 	return at
 }
 
-// isInsertionDescendant reports whether the run n descends from the run left in the insertion tree: following the After
-// references from n leads to the last character of left. n must come after left in the text.
+// isInsertionDescendant reports whether the run n is a descendant of the earlier run left. In the insertion tree, a
+// run's parent is the character after which it was typed.
 func (d *Document) isInsertionDescendant(n, left *runNode) bool {
 	if n.After == n.prev.lastID() || n.After == left.lastID() {
 		return true
@@ -92,7 +91,7 @@ func (d *Document) isInsertionDescendant(n, left *runNode) bool {
 	return after != nil && after.Place > left.Place
 }
 
-// nextSeenByAuthorOf returns the first run after n that was already known to the author who inserted the run r, or nil.
+// nextSeenByAuthorOf returns the first run after n whose insertion causally precedes that of r, or nil.
 func (n *runNode) nextSeenByAuthorOf(r *Run) *runNode {
 	for n = n.next; n != nil && !r.authorSaw(&n.Run); {
 		switch b := n.block; {
@@ -107,8 +106,7 @@ func (n *runNode) nextSeenByAuthorOf(r *Run) *runNode {
 	return n
 }
 
-// maybeSeenByAuthorOf reports whether the author who inserted the run r may have known any run in the block. If not, a
-// search can skip the block.
+// maybeSeenByAuthorOf reports whether any run in the block may causally precede the run r.
 func (b *runBlock) maybeSeenByAuthorOf(r *Run) bool {
 	return slices.ContainsFunc(b.earliestInsertions, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

@@ -40,9 +40,8 @@ func (d *Document) Collect(stable crdt.Vector, limit int) (more bool) {
 	return d.gcPending
 }
 
-// raiseOldestEditableVersion advances the oldest version on which an edit may be based, d.startSentinel.Seen. The new
-// version includes all changes of this text that every region has applied, according to the vector stable. It reports
-// whether the version advanced.
+// raiseOldestEditableVersion advances the oldest version on which an edit may be based, and reports whether it changed.
+// The new version includes every edit of this text that all regions have applied.
 func (d *Document) raiseOldestEditableVersion(stable crdt.Vector) bool {
 	d.lastStableVector = stable.Clone()
 	floor := d.startSentinel.Seen.Clone()
@@ -85,7 +84,7 @@ func (d *Document) garbageCollectBlock(b *runBlock) {
 		switch {
 		case d.isGarbage(n) && d.isLastRunOfOrigin(n):
 			d.shrinkToPlaceholder(n)
-			b.garbageFree = false // revisit the block: the placeholder tombstone can be dropped once its origin inserts another character
+			b.garbageFree = false // a one-character tombstone remains, so a later garbage collection must revisit this block
 		case d.isGarbage(n) || d.mergeIntoPrev(n):
 			d.dropRun(n)
 		case !d.clearOrderingData(n):

@@ -14,7 +14,7 @@ import (
 // rewrites the whole row, so rows must stay small.
 const maxRunChars = 1000
 
-// Document is a text in memory. It is not safe for concurrent use. It has no rows until the first insertion.
+// Document is a collaboratively edited text in memory. It is not safe for concurrent use.
 type Document struct {
 	startSentinel    *runNode
 	runsByOrigin     map[crdt.Origin][]*runNode // the character runs that each origin inserted, sorted by character ID
@@ -82,7 +82,7 @@ func (d *Document) LenAt(seen crdt.Vector) (chars int) {
 
 // Size returns the approximate memory use of the document in bytes, including the result of String.
 func (d *Document) Size() (bytes int) {
-	const run, copies = 200, 3 // bytes of overhead per run; copies of each character (in its run, its block's cache, and the result of String)
+	const run, copies = 200, 3 // bytes of overhead per run, and in-memory copies of each character
 	for b := d.startSentinel.block; b != nil; b = b.next {
 		bytes += run*b.runCount + copies*b.textBytes
 	}

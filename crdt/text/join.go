@@ -51,9 +51,8 @@ func (d *Document) markAsReplacementOf(e *Document) {
 	}
 }
 
-// countSeenEntries returns the number of log entries that the run's author had applied. Sorting runs by this count
-// yields a causal order. Entries beyond the vector v are not counted, because they are permanently lost and only some
-// runs still mention them.
+// countSeenEntries returns the number of log entries that causally precede the run. Sorting runs by this number yields
+// a causal order. Entries beyond v are permanently lost, and are not counted.
 func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
 	for o, seq := range r.Seen {
 		n += min(seq, v[o])

@@ -207,8 +207,8 @@ func (b *runBlock) visibleText() string {
 	return b.cachedText
 }
 
-// lenAtVersion returns the number of the block's characters that are visible at the given version. That version must
-// include all changes whose history was garbage-collected.
+// lenAtVersion returns the number of the block's characters that are visible at the given version. The version must not
+// predate the last garbage collection.
 func (b *runBlock) lenAtVersion(seen crdt.Vector) int {
 	if b.garbageFree || seen.Covers(b.latestChanges) {
 		return b.visibleChars

@@ -18,15 +18,14 @@ var (
 type Op struct {
 	Remove []CharRange
 	After  ID     // the character after which Insert is placed
-	N      uint64 // the ID.N of the first inserted character; the others are numbered consecutively
+	N      uint64 // the number of the first inserted character; the others are numbered consecutively
 	Insert string
 }
 
 // Splice converts an offset-based edit into an Op that can be replicated. It does not modify the document.
 //
-// The edit replaces a range of characters (offset at, length remove) with the string insert. The range refers to the
-// text as of the version vector seen, which the document must have fully applied. origin is the log that will record
-// the edit.
+// The edit replaces removeCount characters at the given offset with insert. Offsets refer to the text as of
+// baseVersion, which the document must have applied. origin is the log that will record the edit.
 func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origin crdt.Origin) (Op, error) {
 	if !seen.Covers(d.startSentinel.Seen) {
 		return Op{}, ErrSeen

@@ -16,7 +16,7 @@ import (
 // once this region retains no logs, tombstones or stored responses old enough to contain the erased data.
 type ageOutStageJob struct {
 	erasureScan
-	oldestRetained      *retainedData // the oldest log entries, tombstones and idempotency keys still stored; read once per round, before ANALYZE runs
+	oldestRetained      *retainedData // the oldest data that the region still stores; must be read before the round runs ANALYZE
 	statisticsRefreshed bool          // true if this round has run ANALYZE, which removes erased values from the planner statistics of Postgres
 }
 
@@ -62,9 +62,8 @@ func (r *ageOutStageJob) processPage(ctx context.Context, page []store.Erasure) 
 	return more, r.commitWrites(ctx, writes)
 }
 
-// refreshPlannerStatistics makes Postgres rebuild its planner statistics, whose samples may contain erased values, and reports
-// whether that has happened in this round. The next refresh is delayed by 20 times the duration of this one, up to
-// maxAnalyzePause.
+// refreshPlannerStatistics runs ANALYZE, because the planner statistics of Postgres may contain erased values. Runs are
+// rate-limited. It reports whether ANALYZE has succeeded in this round.
 func (r *ageOutStageJob) refreshPlannerStatistics(ctx context.Context) (done bool, err error) {
 	if begun := time.Now(); !r.statisticsRefreshed && !begun.Before(r.nextAnalyzeAt) {
 		err = r.Store.AnalyzeTables(ctx)
@@ -98,7 +97,7 @@ func (k retainedData) describeBlockingData(view position.View, e store.Erasure) 
 			return "log entries, for up to retention.log_age"
 		}
 	}
-	for log, last := range e.AffectedEntries { // a restore from a backup may have brought back tombstones of the erased keys
+	for log, last := range e.AffectedEntries { // tombstones contain the erased keys, and a restore may have brought them back
 		if k.tombstonesCollectedUpTo[log] < min(last, view.Local().Stored[log]) {
 			return "tombstones, until every region has applied the deletion"
 		}

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// countTimeLimit bounds the time for counting the records that an erasure matches. After it, CountMatches reads only
-// one page of each remaining data class. It must stay below the 2 s after which clients fail over to another region.
+// countTimeLimit limits the time spent counting the records that an erasure matches. It must stay well below the 2 s
+// after which clients fail over to another region.
 const countTimeLimit = time.Second
 
 // CountMatches counts the records and handles (unique names) in this region that an erasure of the subject would

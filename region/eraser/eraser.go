@@ -128,18 +128,16 @@ func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	return page, nil
 }
 
-// progress returns the result of a step.
+// progress returns the backlog of unfinished erasures for the scheduler. more requests another step.
 func (r *erasureScan) progress(more bool) gc.Progress {
 	p := r.backlog
 	p.HasMoreSteps = more
 	return p
 }
 
-// writesToAdvanceStage returns the write that advances an erasure after this region has done its work for the current
-// stage. finished is the region's version vector at that time.
-//
-// The first such write records that this region is done. Once all regions have recorded that, the next write begins the
-// next stage. In between, the result is nil.
+// writesToAdvanceStage returns the next write for an erasure whose current stage is done in this region. The first
+// write records that this region is done. The second begins the next stage, once all regions are done. While other
+// regions are still working, the result is nil.
 func writesToAdvanceStage(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
 	own, step := view.Local().Origin, region.Write{Key: e.ID, BaseVersion: finished}
 	switch {

@@ -65,7 +65,7 @@ func (s *erasureSearch) step(ctx context.Context) (done bool, err error) {
 		return false, s.releaseHandlesByClaimant(ctx)
 	}
 	switch n, err := s.Store.EraseConflicts(ctx, s.erasureIDs, s.conflictKeyRanges(), conflictsPerPage); {
-	case errors.Is(err, region.ErrErasureStageChanged): // the result of this search is stale
+	case errors.Is(err, region.ErrErasureStageChanged): // an erasure has moved to its next stage, so abandon this search
 		return true, nil
 	case err != nil || n == conflictsPerPage:
 		return false, err
@@ -115,10 +115,10 @@ func (s *erasureSearch) releaseHandlesByClaimant(ctx context.Context) error {
 	return s.releaseHandles(ctx, s.removalWrites(region.Handle, page))
 }
 
-// conflictKeyRanges returns the key ranges whose conflict records must be deleted for the erasures.
+// conflictKeyRanges returns the key ranges whose conflict records the erasures must delete.
 //
-// The result also includes every handle (unique name) whose name or holder has a prefix that is pinned to another
-// region. Only that region knows which of its pinned keys are being erased, so this region must assume that all are.
+// Other regions do not reveal which of their pinned keys are being erased. To be safe, the result therefore covers all
+// handles (unique names) under those regions' pinned prefixes.
 func (s *erasureSearch) conflictKeyRanges() region.ErasureRanges {
 	var unknown region.Subject
 	for prefix, home := range s.startView.Pins() {

@@ -53,7 +53,7 @@ func blockingRegions(view position.View, e store.Erasure) []string {
 	if len(names) == 0 || e.Stage == region.StageAgingOut {
 		names = append(names, view.RegionsWithCurrentLogNotIn(e.StageFinishedIn)...)
 	}
-	if len(names) == 0 { // this region is about to begin the next stage
+	if len(names) == 0 { // all regions have finished the stage, so the erasure waits only for this region to begin the next
 		return []string{view.Local().Origin.Region}
 	}
 	slices.Sort(names)
@@ -80,7 +80,7 @@ func (e *Eraser) ListUnfinished(ctx context.Context) (list []region.ErasureStatu
 			return nil, false, err
 		}
 		again := slices.ContainsFunc(list, func(l region.ErasureStatus) bool { return l.ID == s.ID })
-		if s.Status == "waiting" && !again { // the erasure may have advanced between the queries
+		if s.Status == "waiting" && !again { // skip an erasure that has just finished, or that changed stage and was thus listed twice
 			list = append(list, s)
 		}
 	}

@@ -10,11 +10,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// entryEventIDs holds the ids of the server-sent events for one log entry. Both ids spell the same version vector, which
-// includes the entry.
-//
-// A client that disconnects between two events of the entry must get the entry again when it resumes. So every event
-// but the last has an id that is marked by a leading 0 in the entry's sequence number.
+// entryEventIDs holds the ids of the server-sent events for one log entry. Each id is a version vector that includes
+// the entry. In nonFinalEventID, the entry's sequence number has a leading 0 that means "partly sent". A client that
+// resumes from such an id receives the whole entry again.
 type entryEventIDs struct{ nonFinalEventID, finalEventID string }
 
 // newEntryEventIDs returns the ids of the server-sent events for entry seq of log. The vector v gives the positions of the
@@ -55,7 +53,7 @@ type eventWriter struct {
 	w                  io.Writer
 	buf                []byte
 	err                error
-	heartbeatsAsEvents bool // send heartbeats as named events: see writeHeartbeat
+	heartbeatsAsEvents bool // send heartbeats as named events, for browsers
 }
 
 // writeReconnectDelay writes the field that makes a browser reconnect one second after the feed ends.

@@ -84,7 +84,7 @@ func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 	}
 }
 
-// dispatchLoop calls dispatch until the queue is empty.
+// dispatchLoop delivers queued commits to watchers until the queue is empty.
 func (f *Feed) dispatchLoop() {
 	for more := true; more; {
 		f.mu.Lock()
@@ -115,8 +115,7 @@ func (f *Feed) dispatchQueue() {
 	}
 }
 
-// followsWithoutGap reports whether the commit's log entries lead from the version vector before to the commit's own vector, with
-// no entry missing.
+// followsWithoutGap reports whether the commit contains every log entry applied since the given version vector.
 func (c publishedCommit) followsWithoutGap(before crdt.Vector) bool {
 	return c.appliedVector.Covers(before) && before.Missing(c.appliedVector) == uint64(len(c.entries))
 }

@@ -52,7 +52,7 @@ func (k changeList) withEntries(entries ...*region.Entry) changeList {
 // A keyFilter selects the records that a watcher has subscribed to.
 type keyFilter struct {
 	prefixes             []string // prefixes to look up; none of them is a prefix of another
-	unnormalizedPrefixes []string // the prefixes as the client sent them; nil if normalizing (region.NormalizeHandleName) changes none of them
+	unnormalizedPrefixes []string // the prefixes as the client sent them; nil if Unicode normalization changes none
 }
 
 // newKeyFilter returns a filter for keys with one of the prefixes, or for all keys if prefixes is empty. Handles

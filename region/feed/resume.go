@@ -10,12 +10,11 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Resume makes the watcher continue from the version vector sent, up to which the client has already received changes.
-// It returns region.ErrTrimmed if the logs no longer reach back that far.
+// Resume makes the watcher continue after the version vector that the client has already received. It returns
+// region.ErrTrimmed if the logs no longer reach back that far.
 //
-// A client that comes from another region may be ahead of this one. Resume does not wait to catch up, because that
-// region may be unreachable. The client instead gets those changes again when this region applies them, so that an
-// event id never refers to data that cannot be read here.
+// A client that comes from another region may be ahead of this one. Resume does not wait, because that region may be
+// unreachable. The client gets those changes again once they are readable here.
 func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
 	sent = w.feed.cfg.Positions.ExpandVector(sent)
 	if w.sentUpTo = (crdt.Vector{}); !w.startVector.Covers(sent) {
@@ -83,9 +82,8 @@ func (w *Watcher) sendPage(p *logPage) error {
 	return w.out.flush()
 }
 
-// catchUpPosition returns the version vector to use as an event id while a client is catching up. The vector is
-// shortened by omitting logs whose positions are implied by causality. catchUp does not send in causal order, so every
-// log that is not yet completely sent is listed explicitly.
+// catchUpPosition returns the version vector to use as an event id while a client is catching up. Event ids normally
+// omit older logs, which implies that they were fully sent. This vector therefore lists every partly sent log.
 func (w *Watcher) catchUpPosition() crdt.Vector {
 	short := w.feed.cfg.Positions.ShortenVector(w.sentUpTo).Clone()
 	for log, seq := range w.sentUpTo {

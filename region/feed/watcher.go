@@ -112,9 +112,8 @@ func (w *Watcher) wakeSender() {
 	}
 }
 
-// Send writes events until ctx or the feed ends. Unless the watcher is resuming, the first event is named "start" and
-// has start as its data. Send calls check before each heartbeat, and ends the feed if check fails. It returns an error
-// only if a write has failed.
+// Send writes events until ctx or the feed ends. A new watcher first gets a "start" event with startEventData.
+// checkStillAllowed runs before each heartbeat, and ends the feed if it fails. Send returns only write errors.
 func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
 	w.out, w.checkStillAllowed, w.lastHeartbeat = eventWriter{w: to, heartbeatsAsEvents: w.HeartbeatsAsEvents}, check, time.Now()
 	err := w.sendStartOrCatchUp(ctx, start)
@@ -179,8 +178,7 @@ func (w *Watcher) sendBacklog(heartbeat bool) error {
 	return w.out.flush()
 }
 
-// takeBacklog removes and returns the watcher's pending notifications. reached is the client's position once they are
-// sent. ended is the reason why the feed has ended, or "".
+// takeBacklog removes and returns the watcher's pending notifications. ended is "" while the feed is active.
 func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, ended endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
@@ -191,8 +189,8 @@ func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, e
 	return backlog, w.feed.dispatchedUpTo, ""
 }
 
-// sendHeartbeat sends a heartbeat whose event id is the version vector sent. This advances an idle client's resume
-// position, which would otherwise end up pointing at log entries that are no longer retained.
+// sendHeartbeat sends a heartbeat with sentUpTo as its event id. This advances an idle client's resume position, which
+// would otherwise fall behind log retention.
 func (w *Watcher) sendHeartbeat(sent crdt.Vector) error {
 	if w.checkStillAllowed() != nil {
 		return endNoLongerAllowed

@@ -18,11 +18,11 @@ import (
 // next round.
 type expiryCursor struct {
 	mu                       sync.Mutex
-	pinsDigest               string        // a hash of the pinned key prefixes, which determine the job for each record; a change restarts the scan
+	pinsDigest               string        // a hash of the data residency rules; the scan restarts when they change
 	scannedUpTo              region.Expiry // all expiries up to this time have been scanned or are in pendingRanges
 	pendingRanges            []expiryRange // the ranges that the current round has yet to scan
 	rescanRange              expiryRange   // a range that covers all expiries to rescan; zero if there are none
-	stableVectorAtLastRescan crdt.Vector   // what all regions had applied at the last rescan; the next rescan waits until that changes, unless this is nil
+	stableVectorAtLastRescan crdt.Vector   // rescans wait until the version vector applied by all regions differs from this one; nil means no wait
 	needsRestart             bool          // true if the next step must restart from the first expiry
 }
 
@@ -89,8 +89,7 @@ func (c *expiryCursor) hasPassed(expiry store.LifecycleRow) bool {
 	return region.Expiry(expiry.Value) <= c.scannedUpTo
 }
 
-// rescanWhenStable schedules an expiry to be scanned again once the version vector that all regions have applied has
-// changed.
+// rescanWhenStable schedules an expiry to be scanned again after replication to all regions has advanced.
 func (c *expiryCursor) rescanWhenStable(expiry store.LifecycleRow) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -40,8 +40,8 @@ type expiryJob struct {
 	gracePeriod    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
 
 	cursor          expiryCursor
-	pageSize        int   // the size of the next page
-	firstRoundError error // the first error of the current round
+	pageSize        int
+	firstRoundError error
 }
 
 func (c *Collector) newExpiryJobs() []*expiryJob {
@@ -70,9 +70,8 @@ func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecycleR
 	return !j.pinnedKeysOnly && (expiry.Origin.Region != j.Region) == (j.gracePeriod > 0)
 }
 
-// deletionCutoffs returns the limits within which the job may delete expired records. A record must have expired by the
-// returned time, and the returned vector must include the write that set its expiry. The time is zero if nothing may be
-// deleted.
+// deletionCutoffs returns the two conditions for deleting an expired record. The record must have expired by expiredBy,
+// and stable must cover the write that set its expiry. expiredBy is zero if nothing may be deleted.
 func (j *expiryJob) deletionCutoffs(view position.View) (until time.Time, seen crdt.Vector) {
 	if j.pinnedKeysOnly {
 		return view.MedianClockTime(), view.Local().Applied
@@ -117,7 +116,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	} else {
 		j.firstRoundError = cmp.Or(j.firstRoundError, err)
 	}
-	err = j.firstRoundError // Later steps of the round report the error too, because the records still exist.
+	err = j.firstRoundError // keep reporting a failed deletion until the round ends
 	if !p.HasMoreSteps {
 		j.firstRoundError = nil
 	}
@@ -143,7 +142,7 @@ func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, p
 			p.AddBacklogItem(expiredSince(expiry))
 			if expiry.Class == region.Text {
 				size, err := j.Store.PreloadTexts(ctx, expiry.Key)
-				if err != nil { // the writer will retry the load and report the error
+				if err != nil { // end the batch here; deleting the text will load it again and report the error
 					size = maxTextBytesPerTx
 				}
 				texts += size

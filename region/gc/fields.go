@@ -22,8 +22,8 @@ type fieldTombstoneJob struct {
 	backlog            Progress     // the tombstones that the round could not delete
 }
 
-// step processes the next page of field tombstones. If the version vector that all regions have applied is the same as
-// in the previous round, nothing new can be deleted, so the round ends after one page.
+// step processes the next page of field tombstones. The round ends after one page if replication has not advanced since
+// the previous round, because nothing new can be deleted.
 func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil

@@ -63,7 +63,7 @@ type Collector struct {
 
 	expiredRecordJobs  []*expiryJob
 	heavilyEdited      heavilyEditedTexts
-	hasSoftDeletedRows atomic.Bool // true if a commit has soft-deleted rows since the job that purges them began its last round
+	hasSoftDeletedRows atomic.Bool // true if commits have soft-deleted rows since the last purge began
 
 	tombstoneWatermark, softDeleteWatermark atomic.Pointer[collectionWatermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
 }

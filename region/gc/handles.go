@@ -12,8 +12,7 @@ import (
 )
 
 // releasedHandleJob deletes the tombstones of released handles (unique names) once every region has applied the
-// release. Builds before format.Erasure need these tombstones, so the job is inactive until the database has applied an
-// event of that format or a later one.
+// release. Older builds need these tombstones, so the job waits until the database uses format.Erasure or later.
 type releasedHandleJob struct {
 	txRunner
 	lastScanned string // the last handle that the current round has scanned

@@ -16,13 +16,13 @@ type softDeletedRowsJob struct {
 	watermark   *collectionWatermark // the log positions to report as purged when the current round completes; nil between rounds
 	lastScanned region.Ref           // the last record that the round has found
 
-	recordsInProgress map[region.Ref]crdt.Vector // the records being purged, all of one class, each with the version up to which its rows are soft-deleted
+	recordsInProgress map[region.Ref]crdt.Vector // for each record being purged, the version vector up to which its rows are deleted
 	lastDropped       state.Member               // the last row purged from recordsInProgress, after which the next page starts
 }
 
 func (j *softDeletedRowsJob) step(ctx context.Context) (Progress, error) {
 	if j.watermark == nil {
-		swept := newWatermark(j.Tracker.View()) // read the position before the flag: a commit sets the flag first, so none of its rows can be missed
+		swept := newWatermark(j.Tracker.View()) // must be read before hasSoftDeletedRows, or a commit in between would be reported as purged
 		if !j.hasSoftDeletedRows.Swap(false) {
 			j.softDeleteWatermark.Store(swept)
 			return Progress{}, nil

@@ -10,8 +10,7 @@ import (
 )
 
 const (
-	// frequentTrimBelowAge is a threshold for the setting retention.log_age. With a shorter retention, the job trims
-	// the logs each time it runs; otherwise only every tenth time.
+	// frequentTrimBelowAge is the log retention below which logs are trimmed in every round, not only every tenth.
 	frequentTrimBelowAge = 100 * time.Second
 	// maxEntriesPerTrim bounds the entries that one statement deletes.
 	maxEntriesPerTrim = 1000
@@ -23,9 +22,9 @@ type logTrimJob struct {
 	*Collector
 	retention       Retention
 	history         appliedVectorHistory
-	completedRounds int                  // the number of completed rounds
+	completedRounds int
 	firstRetained   crdt.Vector          // the first retained entry of each log
-	stateAtLastRead *position.LocalState // the region's committed state when firstRetained was read; used to skip the query while nothing changes
+	stateAtLastRead *position.LocalState // used to skip reloading firstRetained while the region's state is unchanged
 }
 
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
@@ -55,9 +54,8 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 
 // trim deletes log entries that no peer needs any more, and reports whether more remain.
 //
-// A whole table partition is dropped a tenth of retention.log_age after the peers have applied it, or at once if disk
-// space is short. Entries in a partly filled partition are deleted row by row, once their age is half of
-// retention.log_age.
+// It keeps such entries for a grace period of log_age/10, unless disk space is short. It then drops whole table
+// partitions. The remaining entries are deleted row by row once they are log_age/2 old.
 func (j *logTrimJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.DeletableEntries()
 	age, now, applied := j.retention.LogAgeOrDefault(), view.MedianClockTime(), position.VectorMin(view.AppliedByAll(), deletable)

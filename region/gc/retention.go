@@ -16,8 +16,8 @@ type Retention struct {
 	topology.Retention
 	// TrimInterval is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
 	TrimInterval time.Duration
-	// DeletableEntries returns the log positions up to which no peer needs entries, according to the peers' progress
-	// stored in the database. full is true if the logs exceed their size limit.
+	// DeletableEntries returns the log positions up to which no peer needs entries, according to the database. full is
+	// true if the logs exceed their size limit.
 	DeletableEntries func() (entries crdt.Vector, full bool)
 }
 
@@ -34,8 +34,7 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	})
 }
 
-// retentionProgress returns the result of a step that deleted n rows. If n reached the limit, it estimates the backlog
-// as another full page.
+// retentionProgress returns the Progress of a step that deleted n rows. A full batch means that more may remain.
 func retentionProgress(n int64, err error) (Progress, error) {
 	if n < maxRowsPerPurge {
 		return Progress{}, err

@@ -45,7 +45,7 @@ type Progress struct {
 	OldestGarbageAt time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor        string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	throttledTime time.Duration // the step's time in transactions, which are throttled separately; the scheduler deducts it from its pause
+	throttledTime time.Duration // the part of the step's duration that was already throttled, and needs no further pause
 	failingSince  time.Time     // the start of the current series of failures; zero if this step succeeded
 }
 
@@ -128,8 +128,7 @@ func (s *scheduler) runStep(ctx context.Context, job Job) (p Progress, took time
 	return p, time.Since(begun), err
 }
 
-// recordProgress stores the result of a job's step for status reports. A failed step keeps the previous backlog. If the
-// job does not report the age of its backlog, the age counts from when the backlog or the failure first appeared.
+// recordProgress stores the result of a job's step for status reports. A failed step keeps the previous backlog.
 func (s *scheduler) recordProgress(name string, p Progress, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

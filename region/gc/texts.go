@@ -22,13 +22,13 @@ const (
 // garbage, however long that takes, so that constantly edited texts cannot starve the others.
 type textTombstoneJob struct {
 	txRunner
-	roundStart       time.Time   // when this round began
+	roundStart       time.Time
 	nextRoundHorizon crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
 	gcHorizon        crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
 	lastListedKey    string      // the key of the last text that the round has listed
 	pendingKeys      []string    // the listed texts that are not yet fully collected
 	roundDone        bool
-	backlog          Progress // the texts that cannot be collected because a region is unreachable; set only if the round was skipped
+	backlog          Progress // the texts whose garbage collection is blocked by an unreachable region
 }
 
 func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
@@ -52,9 +52,8 @@ func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
 	return j.unfinishedProgress(Progress{}, len(j.pendingKeys)), err
 }
 
-// beginRound starts a pass over all texts. The pass collects only the tombstones that all regions had applied when the
-// previous pass began, so that recently read versions remain editable. The pass is skipped if that limit has not
-// advanced.
+// beginRound starts a pass over all texts. It collects only tombstones that all regions had applied one pass earlier,
+// so that recently read versions remain editable. The pass is skipped if there can be no new ones.
 func (j *textTombstoneJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.View()
 	next := view.StableVector()

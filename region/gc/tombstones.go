@@ -62,7 +62,7 @@ func (j *tombstoneJob) selectCollectable(page []store.LifecycleRow, view positio
 		case strings.HasPrefix(part.PartName, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
 		case horizon.CanCollect(tombstone):
 			due = append(due, part.Ref)
-		case part.PartName != state.ExpiryRowName: // the timestamp gives the tombstone's age, except for a removed expiry, which is not stamped by the clock
+		case part.PartName != state.ExpiryRowName: // expiry rows are excluded here because their timestamps do not show their age
 			j.backlog.addBlockedTombstone(view, tombstone)
 		default:
 			j.backlog.Backlog++
@@ -89,8 +89,8 @@ func (j *tombstoneJob) removeOrphanedExpiries(ctx context.Context, page []store.
 	return nil
 }
 
-// dropTombstones deletes the tombstones of the given records. Some tombstones are still needed, for soft-deleted rows
-// or to recognize delayed writes. The job's watermark is kept below those, so that they are not reported as collected.
+// dropTombstones deletes the tombstones of the given records. If one is still needed, it lowers the job's watermark, so
+// that the tombstone is not reported as purged.
 func (j *tombstoneJob) dropTombstones(ctx context.Context, refs []region.Ref, horizon state.GCHorizon) error {
 	rows := state.NewRows()
 	for _, ref := range refs {
@@ -143,7 +143,7 @@ func DescribeRegions(names []string) string {
 // soft-deleted rows of all deletions up to the log positions in collectedUpTo.
 type collectionWatermark struct {
 	collectedUpTo        crdt.Vector
-	databaseReplacements uint64 // how often the database had been replaced when the round began; a further replacement invalidates the watermark
+	databaseReplacements uint64 // the number of rollbacks when the round began; another rollback invalidates the watermark
 }
 
 func newWatermark(view position.View) *collectionWatermark {

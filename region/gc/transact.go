@@ -33,9 +33,8 @@ type txRunner struct {
 
 func (c *Collector) newTxRunner() txRunner { return txRunner{Collector: c, rowLimit: minRowsPerTx} }
 
-// transact runs one throttled transaction on the region's writer: it loads the rows, calls the callback, and commits.
-// The callback returns the highest timestamp among the tombstones that it dropped, and the approximate number of rows
-// that it changed. If the read set is empty, transact does nothing.
+// transact loads rows, calls change, and commits, in one throttled transaction. change returns the highest timestamp of
+// the tombstones that it dropped, and the approximate number of changed rows.
 func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
 	if rows.Len() == 0 {
 		return nil
@@ -64,8 +63,7 @@ func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*
 	return err
 }
 
-// unfinishedProgress returns a Progress that asks the scheduler for another step. found is the number of items that
-// this step processed, which is added to the reported backlog.
+// unfinishedProgress adds extraItems to the backlog, and returns a Progress that requests another step.
 func (w *txRunner) unfinishedProgress(left Progress, found int) Progress {
 	left.HasMoreSteps, left.Backlog = true, left.Backlog+found
 	left.throttledTime, w.throttledTime = w.throttledTime, 0

@@ -17,7 +17,7 @@ type keyFilter struct {
 	freeCapacity           int    // the number of keys that still fit into the last filter
 	scannedUpTo            string // the last key that the initial scan of the table has added
 	scanComplete           bool   // true once the scan has added all keys of the table
-	keysAdded, rowsDeleted int    // the numbers of keys added and of rows deleted
+	keysAdded, rowsDeleted int
 }
 
 func (s *keyFilter) add(key string) {
@@ -61,7 +61,7 @@ func (t *Table[K, R]) KeyScanPosition() (after string, more bool) {
 	return t.existingKeys.scannedUpTo, !t.existingKeys.scanComplete
 }
 
-// AddKeysToFilter adds the next page of the table's keys to the Bloom filter. last is true for the final page.
+// AddKeysToFilter adds the next page of the table's keys to the Bloom filter.
 func (t *Table[K, R]) AddKeysToFilter(keys []string, last bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()

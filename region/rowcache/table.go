@@ -32,7 +32,7 @@ type Table[K comparable, R any] struct {
 	oneRowPerKey     bool // true if each key has only one row
 
 	youngGeneration, oldGeneration map[string]cachedRecord[R]
-	youngGenerationBytes           int // the size of the young generation
+	youngGenerationBytes           int
 	existingKeys                   keyFilter
 	leases                         fillLeases
 }

@@ -14,7 +14,7 @@ const maxTextGenerationBytes = 32 << 20
 type TextCache struct {
 	cache                          *Cache
 	youngGeneration, oldGeneration map[string]cachedText
-	youngGenerationBytes           int // the size of the young generation
+	youngGenerationBytes           int
 	leases                         fillLeases
 }
 
@@ -57,8 +57,8 @@ func (t *TextCache) Read(key string) (value string, at crdt.Vector, ok bool) {
 	return c.value, c.version, known
 }
 
-// UncachedKeys returns the approximate size in bytes of the cached texts among keys, and the keys that are not cached. It
-// returns no keys while readers are disabled, because loaded texts could not be cached then.
+// UncachedKeys returns the keys whose texts must be loaded, and the approximate size of the texts that are already
+// cached. While the cache is disabled for readers, it returns no keys.
 func (t *TextCache) UncachedKeys(keys []string) (size int, missing []string) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()

@@ -50,8 +50,7 @@ func newRowEncoder(table []crdt.Origin, version format.Version) *rowEncoder {
 	return e
 }
 
-// appendRow encodes a row into the current frame. It fails only for an invalid row, which no region should have stored
-// (I7).
+// appendRow encodes a row into the current frame. It fails only if the row is invalid.
 func (e *rowEncoder) appendRow(row *state.Row) error {
 	if e.body = append(e.body, byte(row.Class)); row.LifecycleRowName != "" {
 		e.body[len(e.body)-1] += lifecycleRowFlag

@@ -98,14 +98,14 @@ func (e *rowEncoder) appendCharID(id text.ID) {
 	}
 }
 
-// appendVector appends 0 if v is nil. Otherwise it appends 1, the number of logs, and the origin and seq of each log.
+// appendVector encodes a version vector, preserving the difference between nil and empty.
 func (e *rowEncoder) appendVector(v crdt.Vector) {
 	if v == nil {
 		e.body = append(e.body, 0)
 		return
 	}
 	v = maps.Clone(v)
-	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.originIndex[o]; return seq == 0 || !known }) // omit logs that the snapshot header does not list: they are permanently lost, and have no index to encode
+	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.originIndex[o]; return seq == 0 || !known }) // omit permanently lost logs, which the snapshot header does not list
 	e.body = append(e.body, 1)
 	e.appendUint(uint64(len(v)))
 	for o, seq := range v {

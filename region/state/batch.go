@@ -76,8 +76,8 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	return &trial
 }
 
-// shareOrCopyTexts gives a dry run access to the text documents of the real transaction. Copying a long text is slow,
-// so only the texts whose keys are in the set changed are copied. The other texts are shared, and must not be modified.
+// shareOrCopyTexts gives a dry run the text documents of the real transaction. Copying is slow, so only the texts in
+// keysToCopy are copied. The others are shared read-only.
 func (c *Tx) shareOrCopyTexts(from *Rows, changed map[string]bool) {
 	c.readOnlyTexts = map[string]bool{}
 	for key := range c.Rows.Text {
@@ -87,8 +87,8 @@ func (c *Tx) shareOrCopyTexts(from *Rows, changed map[string]bool) {
 	}
 }
 
-// addLoadedMembers completes the read set of a dry run, which cannot query the database. Wherever the dry run needs to
-// list a record's tags or fields, it gets those that the real transaction has already loaded.
+// addLoadedMembers adds the tags and fields that c has loaded to rows, the read set of a dry run. A dry run cannot list
+// them from the database.
 func (c *Tx) addLoadedMembers(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.memberListLimits)), maps.Keys(rows.pendingDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))

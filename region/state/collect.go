@@ -14,9 +14,8 @@ type GCHorizon struct {
 	// Stable covers the log entries that every region has applied. Their tombstones are no longer needed, because no
 	// concurrent write can still arrive.
 	Stable crdt.Vector
-	// MinClock is a timestamp that every region's clock has passed. Later tombstones are kept. After a tombstone is
-	// collected, new local writes must be stamped above it, so collecting one from a fast clock would push them into
-	// the future.
+	// MinClock is the time on the slowest region's clock. Tombstones with a later timestamp are kept. New writes are
+	// stamped above all purged tombstones, so purging those would push new timestamps into the future.
 	MinClock crdt.Stamp
 }
 
@@ -31,8 +30,7 @@ func (h GCHorizon) AwaitsLateWrites(d crdt.Deletion) bool {
 	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.MinClock.Time().Add(-delayedWriteWindow))
 }
 
-// TombstoneOf returns the log position and timestamp that determine when a stored row of a Lifecycle may be
-// garbage-collected. part is the row's name. For a deletion, the timestamp is crdt.Deletion.Start.
+// TombstoneOf returns the log position and timestamp of a stored tombstone, for use with GCHorizon.CanCollect.
 func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 	if strings.HasPrefix(part, deletionRowPrefix) || strings.HasPrefix(part, expiryDeletionRowPrefix) {
 		r.Stamp = parseDeletion(r).Start()
@@ -48,8 +46,7 @@ func (r *Rows) AddTombstoneGCReads(ref region.Ref) {
 	}
 }
 
-// CollectTombstones garbage-collects a record's deletion metadata as far as the horizon allows: the tombstones of the
-// record and of its expiry, deleted counter totals, and Lifecycle.RevivableWrites.
+// CollectTombstones drops the parts of a record's deletion metadata that no region needs any more, according to h.
 //
 // It returns the highest timestamp that it dropped. The caller must stamp all later local writes above that value, or
 // they could lose to a tombstone that a peer still stores.
@@ -78,13 +75,11 @@ func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (floor crdt.Stamp) {
 	return floor
 }
 
-// needsTombstone reports whether a record's tombstone must be kept although every region has applied it. There are two
-// reasons:
+// needsTombstone reports whether a record's tombstone must be kept although every region has applied it. Two pending
+// operations can need it:
 //
-//   - Soft-deleted prefs fields remain. When they are purged, the tombstone determines which of them count as
-//     conflicts.
-//   - The record has an expiry that is not later than the tombstone. The deletion for that expiry must be ordered after
-//     the tombstone, and needs its timestamp for that.
+//   - Purging the record's soft-deleted fields, to determine which of them conflicted with the deletion.
+//   - Expiring the record, if its expiry time precedes the tombstone. The new deletion must be stamped above it.
 func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle) bool {
 	if deletions != l.generationTombstones(class) {
 		return false

@@ -7,13 +7,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// PurgedTextDeletions remembers the log positions of text deletions whose tombstones were garbage-collected, so that an edit
-// based on a version from before such a deletion is still rejected. To bound its size it stores no keys, and hashes
-// them into 65,536 shared vectors. A collision can reject an edit of an empty text that was never deleted; the client
-// then reads the text again.
+// PurgedTextDeletions remembers when texts were deleted, after their tombstones are gone. It is used to reject edits
+// that are based on a deleted text. Keys are hashed into 65,536 buckets to bound memory. A collision can wrongly reject
+// an edit of an empty text; the client then reads the text again.
 type PurgedTextDeletions struct {
-	// EarlierDeletions is an upper bound on the log positions of the deletions whose tombstones were purged before
-	// tracking began.
+	// EarlierDeletions is a version vector that covers all deletions purged before this structure was created.
 	EarlierDeletions   crdt.Vector
 	deletionsByKeyHash map[uint16]crdt.Vector
 }

@@ -47,9 +47,8 @@ func (counterRules) join(j *stateJoiner, ours, theirs *Row) {
 	}
 }
 
-// survivingShares returns the per-origin totals of a counter that survive its expiry, or all totals if expired is
-// false. Only totals written by a possibly restored region (crdt.Origin.Unsynced) survive. The caller removes those
-// only as far as the deletion had observed them.
+// survivingShares returns the per-origin totals that a counter keeps. An expired counter keeps only the totals that a
+// region wrote before it had synchronized with a peer (crdt.Origin.Unsynced).
 func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
 	if expired {
 		shares = maps.Clone(shares)

@@ -11,17 +11,16 @@ import (
 
 // deletionRules is implemented by the classes whose records can be deleted.
 type deletionRules interface {
-	// addDeletionReads extends the read set by the rows needed to delete the record. If mayHide is true, the deletion
-	// may soft-delete rows and leave them to the garbage collector. Otherwise it must drop all rows in one transaction.
+	// addDeletionReads adds the rows needed to delete the record to the read set. If maySoftDelete is true, the
+	// deletion may leave rows to the garbage collector.
 	addDeletionReads(r *Rows, key string, mayHide bool)
 	// addExistenceReads extends the read set by the rows needed to check whether the record exists.
 	addExistenceReads(r *Rows, key string)
 	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not.
 	// It returns a region.RetryLaterError if the loaded rows are inconclusive.
 	checkExists(c *Tx, key string) error
-	// prepareDeletion fills in the class-specific fields of a deletion event, such as the counter totals that it
-	// removes. It passes each stored write that might survive the deletion to the callback, so that the caller can
-	// choose a higher timestamp.
+	// prepareDeletion fills in the class-specific fields of a deletion event. It calls notePossibleSurvivor for each
+	// stored write that the deletion's timestamp may have to exceed.
 	prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register))
 	// applyDeletion applies the deletion to the record's rows and to its tombstone metadata.
 	applyDeletion(c *Tx, d *deletion)
@@ -34,14 +33,14 @@ func notFoundUnless(exists bool) error {
 	return region.ErrNotFound
 }
 
-// deletion holds the working state while a RecordDelete event is applied.
+// deletionInProgress holds the working state while a RecordDelete event is applied.
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	usesGenerationFormat bool // true if the deletion follows the newer rules of format.Generation
+	usesGenerationFormat bool // true if the deletion may soft-delete rows; a copy of region.Event.UsesGenerationFormat
 	deletedShares        crdt.Counter
 	lifecycle            *Lifecycle // the record's deletion and expiry metadata, modified in place
-	previousLifecycle    Lifecycle  // the record's deletion and expiry metadata before this deletion; set by beginGeneration
+	previousLifecycle    Lifecycle  // the record's deletion and expiry metadata before this deletion
 }
 
 func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
@@ -58,9 +57,8 @@ func (d *deletion) endsGeneration() bool {
 	return deletionWins(d.Class) || d.Expired && d.usesGenerationFormat
 }
 
-// beginGeneration makes d the record's latest deletion if d wins against the stored deletion, and reports whether it
-// did. The record then starts afresh, as a new generation. An equivalent deletion is merged into the stored one, and a
-// losing deletion is ignored, so regions converge in any delivery order (I7).
+// beginGeneration stores d as the record's tombstone if d wins against the stored tombstone, and reports whether it
+// won. Equivalent tombstones are merged. Regions thus converge in any delivery order (I7).
 func (d *deletion) beginGeneration() bool {
 	present, next := d.lifecycle.generationTombstones(d.Class), crdt.Lifecycle{d.Deletion}
 	if next.Compare(*present) <= 0 {
@@ -72,8 +70,8 @@ func (d *deletion) beginGeneration() bool {
 	return true
 }
 
-// survivingWrite returns the content of a field after the deletion, given its previous register r. The result is
-// normally empty. A write survives only if the deletion had not observed it and crdt.Lifecycle.Spares exempts it.
+// survivingWrite returns the content of a field after its record is deleted. r is the previous content. The result is
+// empty, except for the rare concurrent writes that crdt.Lifecycle.Spares exempts from deletion.
 func (d *deletion) survivingWrite(field string, r crdt.Register) crdt.Register {
 	if kept := d.previousLifecycle.survivingWrite(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
@@ -81,10 +79,8 @@ func (d *deletion) survivingWrite(field string, r crdt.Register) crdt.Register {
 	return crdt.Register{}
 }
 
-// lateWriteThreshold returns the timestamp at which the record expired. If the named region wrote to the record after
-// that time, it did not know of the expiry, and its lost writes are reported as conflicts.
-//
-// The result is 0 if no TTL caused the deletion, or if the named region set the expiry itself.
+// lateWriteThreshold returns the timestamp at which the record expired, if another region had set the expiry. Otherwise
+// it returns 0. Local writes after that time were made unaware of the expiry, and are reported as conflicts.
 func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
 	if !d.Expired || d.previousLifecycle.Expiry.Origin.Region == name {
 		return 0
@@ -102,13 +98,13 @@ func (c *Tx) clearRegister(d *deletion, field string, cell *RowChange[crdt.Regis
 	if !was.Empty() {
 		c.recordDeletedWrite(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
 	}
-	if back := cell.New.Origin; back.Region == c.localRegion { // the deletion revived a write that the ledger had counted as lost, so count it as a new event
+	if back := cell.New.Origin; back.Region == c.localRegion { // an overwritten local write is the field's value again; count it anew to keep the ledger balanced
 		c.Ledger.countsFor(back, d.Class).Committed++
 	}
 }
 
-// recordDeletedWrite counts a write that a deletion has removed in the ledger. The write counts as a conflict if the
-// deletion had not observed it, or if it was made after the record had expired. late is the time of that expiry, or 0.
+// recordDeletedWrite updates the ledger for a write that a deletion has removed. The write is a conflict if it was
+// concurrent with the deletion, or later than a non-zero expiredAt.
 func (c *Tx) recordDeletedWrite(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.RecordRemoval(class, write)

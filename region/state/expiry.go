@@ -14,16 +14,14 @@ import (
 // This file implements the expiry (TTL) of records. Comments cite "expiry property" 1 to 4, which docs/guarantees.md
 // defines and model_test.go checks.
 
-// nearExpiryWindow is the period before an expiry in which a change to that expiry may not reach all regions in time.
+// nearExpiryWindow is the period before an expiry in which cancelling it may not reach all regions in time.
 //
-// It matters for a deleted record that has left its expiry behind. Another region may still act on that expiry, and
-// would delete a record recreated in the meantime. Within the window the leftover expiry is therefore never removed.
-// Instead, a write that recreates the record first expires the old record itself, which makes the other region's
-// deletion a harmless duplicate.
+// A deleted record can leave its expiry behind. Within this window, that expiry is not cancelled. A write that
+// recreates the record carries out the expiry first. If another region carries it out too, that deletion is a
+// duplicate, and spares the new record.
 const nearExpiryWindow = 500 * time.Millisecond
 
-// delayedWriteWindow is how long after a record has expired a delayed client write to it is still recognized. Such a
-// write is recognized by carrying the same expiry time as the expired record.
+// delayedWriteWindow is how long after a record's expiry late client writes to it are still detected and discarded.
 const delayedWriteWindow = 2 * time.Second
 
 // applyExpiry applies an event that sets or removes a record's expiry. It ignores an expiry that was set without
@@ -40,11 +38,11 @@ func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// isInCurrentGeneration reports whether a write to a counter or a set survives the record's latest expiry, normally
-// because the writer had seen the resulting deletion (expiry property 2).
+// isInCurrentGeneration reports whether a write to a counter or a set survives the record's latest expiry. Normally the
+// write must causally follow that expiry (expiry property 2).
 //
-// A write from a possibly restored region (crdt.Origin.Unsynced) always survives. Regions that have garbage-collected
-// the tombstone could not reject it, and all regions must agree.
+// A write from a region that may be running on an old backup always survives. Regions that have purged the tombstone
+// cannot reject that write, and all regions must agree.
 func (c *Tx) isInCurrentGeneration(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
@@ -73,13 +71,13 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 		return result, nil
 	case region.DeleteRecord: // The expiry is kept, so that concurrent writes that survive the deletion still expire (expiry property 3).
 		result = p.deleteRecord(ref, false)
-		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // an erasure must leave nothing behind, and an older build would apply the leftover expiry to a recreated record
+		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // Remove the expiry too: an erasure must leave no trace, and older builds mishandle leftover expiries.
 			p.removeExpiry(ref)
 		}
 	default:
 		result, err = p.planUpdate(w, ref, expired)
 	}
-	marks := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // set the EmptiedBy marker only in the newer format, because an older build would never clean it up
+	marks := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // older builds would never clean up Lifecycle.EmptiedBy
 	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.recordExists(ref, w) {
 		lifecycle.EmptiedBy = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
@@ -97,7 +95,7 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	inherits := !expired && stored != "" && (near || w.Expires == "") && leavesRecordExisting(w) && !p.recordExists(ref, nil)
 	if expired || inherits && near {
 		if p.carriesPastExpiry(w) {
-			return p.recreateExpired(w) // This call only deletes the record, so there is no expiry to set.
+			return p.recreateExpired(w) // the write's own expiry has passed too, so the record is deleted but not recreated
 		}
 		plan = (*Plan).recreateExpired
 	}
@@ -112,24 +110,21 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 	return result, err
 }
 
-// expiresNoLaterThan reports whether the write sets a future expiry that is not later than the stored expiry.
-//
-// Such a write must expire together with the old record, and must not recreate it. Otherwise its data would remain
-// visible in a record that another region recreates after the expiry (expiry property 2).
+// expiresNoLaterThan reports whether w sets a future expiry that is not later than the stored one. The data of such a
+// write must expire together with the old record, so the write must not start a new record (expiry property 2).
 func (p *Plan) expiresNoLaterThan(w *region.Write, stored region.Expiry) bool {
 	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
 
-// carriesPastExpiry reports whether the expiry of w has already passed, for example because w was sent just before the
-// record expired. Such a write must not create a new record, because its expiry would also delete the records that
-// other regions have created in the meantime.
+// carriesPastExpiry reports whether w sets an expiry that has already passed. Such a write must not create a record.
+// Its expiry would also delete data that other regions have since written under the same key.
 func (p *Plan) carriesPastExpiry(w *region.Write) bool {
 	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
 }
 
-// targetsExpiredGeneration reports whether w is a delayed write to a record that has just expired, which shows in w
-// carrying exactly that record's expiry time. The caller discards such a write, because its past expiry would delete a
-// record that has been recreated since (expiry property 1).
+// targetsExpiredGeneration reports whether w is a delayed write to a record that has just expired. Such a write carries
+// the same expiry time as that record. It must be discarded, or that expiry would delete a recreated record (expiry
+// property 1).
 func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
 	if !p.carriesPastExpiry(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
@@ -149,11 +144,11 @@ func leavesRecordExisting(w *region.Write) bool {
 	return w.Op == region.SpliceText && w.Value != ""
 }
 
-// recordExists reports whether a record exists. last is the write that was just planned, or nil. The record must have
-// or receive an expiry, because the necessary rows are loaded only then.
+// recordExists reports whether a record exists after lastWrite, which may be nil. Call it only for records that have or
+// receive an expiry; otherwise the necessary rows are not loaded.
 //
-// The search for a live row gives up after too many soft-deleted rows. The record is then assumed to exist, unless its
-// expiry was set before the deletion.
+// Too many soft-deleted rows can make the check inconclusive. The record then counts as existing, unless its expiry
+// predates its deletion.
 func (p *Plan) recordExists(ref region.Ref, last *region.Write) bool {
 	if last != nil && (leavesRecordExisting(last) || last.Op.Deletes() || last.Op == region.RemoveOrphanedExpiry) {
 		return leavesRecordExisting(last)
@@ -172,12 +167,11 @@ func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 	return deletionRulesOf(w.Class()).checkExists(p.Tx, w.Key)
 }
 
-// recreateExpired deletes an expired record, and then applies the write to the empty record. It skips the write if the
-// write's own expiry has already passed.
+// recreateExpired deletes an expired record, and then applies w to the empty record. It skips w if the expiry in w has
+// passed too.
 //
-// Another region's extension of the TTL may still arrive. An invalid write must therefore not delete the record, so the
-// write is first validated in a dry run. A valid write deletes the record even if it changes nothing, or the extension
-// would bring back data that the write was meant to remove.
+// An invalid write deletes nothing, because another region may have extended the TTL. A valid write always deletes the
+// record, even if the write is a no-op. Otherwise such an extension could bring back data that w removes.
 func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 	result, err := p.dryRunOnEmptyRecord(w)
 	if err != nil {
@@ -226,10 +220,10 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
 	case !ev.UsesGenerationFormat:
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart())
-	case spared > 0: // some writes would survive a lower timestamp, so exceed theirs, and those of all purged tombstones
+	case spared > 0: // the deletion must be stamped above the stored writes that would otherwise survive it
 		ev.Stamp = max(above+1, lifecycle.nextGenerationStart(), p.stampFloor+1)
 	default:
-		start := min(lifecycle.nextGenerationStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
+		start := min(lifecycle.nextGenerationStart(), crdt.StampAt(p.Now)+1) // cap at the current time, because a record may be expired slightly early
 		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, lifecycle.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
@@ -242,12 +236,11 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	return result
 }
 
-// prepareDeletion fills in the class-specific fields of a deletion event, and returns a timestamp that the deletion
-// must exceed, or 0.
+// prepareDeletion fills in the class-specific fields of a deletion event. It returns a timestamp that the deletion must
+// exceed in order to remove all stored writes, or 0.
 //
-// That is the highest timestamp among the record's writes from possibly restored regions, which survive any deletion
-// with a lower timestamp (crdt.Lifecycle.Spares). A TTL deletion in format.Generation can ignore writes that every
-// region has applied, because all concurrent deletions have observed them too.
+// Only writes from unsynced logs can survive by timestamp (crdt.Lifecycle.Spares). An expiry can ignore those that
+// every region has applied, because no deletion is concurrent with them.
 func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
 		stable := ev.Expired && ev.UsesGenerationFormat && p.Rows.Context.Stable[write.Origin] >= write.Seq

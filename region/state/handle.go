@@ -120,9 +120,8 @@ func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.E
 	return p.emit(ev), nil
 }
 
-// resultFromRow returns the result of a request whose outcome follows from an existing row, such as a claim of a name
-// that is taken. The result carries the row's log position, so that the caller can wait until the row is durable before
-// it responds (I10).
+// resultFromRow returns a result that depends on the existing row r, such as "name taken". It includes the row's log
+// position, so that the caller can wait until the row is durable (I10).
 func resultFromRow(o region.Outcome, r crdt.Register) region.Result {
 	return region.Result{Outcome: o, Value: r.Value, Position: region.Position{Origin: r.Origin, Seq: r.Seq}}
 }

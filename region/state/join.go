@@ -16,23 +16,15 @@ type JoinInput struct {
 	Format format.Version // the newest format version that this state has applied; 0 if older than format.Deletion
 }
 
-// Join merges a peer's snapshot (theirs) into the local state (ours), row by row. self is the name of the local region.
-// If only one side has a row, the other side's version vector shows whether that side has removed the row or never
-// received it.
+// Join merges a peer's snapshot (theirs) into the local state (ours). It passes the changes to write, in batches of
+// about batchSize rows. write may retain its arguments. A preferences object that exists on either side still exists
+// afterwards, unless one side has deleted it.
 //
-// Join passes the changed rows and ledger counts to the callback write, in batches of about size rows. The callback may
-// retain its arguments.
+// The caller must:
 //
-// After an error the rows written so far are incomplete, and the caller must roll them back.
-//
-// A prefs record that exists on either side exists afterwards, unless one side has deleted it.
-//
-// The caller must stamp later writes above the snapshot's StampFloor, so that they win against the tombstones that the
-// peer has garbage-collected.
-//
-// The caller must also reconcile the ledger's event counts with the rows afterwards (I9). Join counts only the writes
-// that certainly lost to a concurrent write. It counts neither the other local events that it drops, nor local events
-// that it recovers from the snapshot.
+//   - Roll back all batches after an error.
+//   - Stamp later writes above the snapshot's StampFloor, so that they win against tombstones that the peer has purged.
+//   - Reconcile the ledger's event counts with the rows (I9). Join counts only writes that lost to a concurrent write.
 func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
 	j := &stateJoiner{Tx: NewTx(self, NewRows()), ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.NewestAppliedFormat, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
@@ -61,8 +53,8 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 type stateJoiner struct {
 	*Tx
 	ourVersion, theirVersion crdt.Vector
-	hasDeletions             bool // true if either side may have applied a deletion
-	hasErasures              bool // true if either side may have applied an erasure
+	hasDeletions             bool // true if the local state or the peer's snapshot may have applied a deletion
+	hasErasures              bool // true if the local state or the peer's snapshot may have applied an erasure
 	pendingTextChars         int  // the number of characters in the changed texts of this batch
 	currentRecord            joinedRecord
 }

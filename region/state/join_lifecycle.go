@@ -7,14 +7,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// joinedRecord is the working state for the record that is currently being merged with a snapshot. A record's deletion
-// and expiry metadata sorts before its data rows, so the metadata of both replicas is complete when the first data row
-// is merged.
+// joinedRecord is the record that is currently being merged with a peer's snapshot. Its deletion and expiry metadata is
+// read before its data rows.
 type joinedRecord struct {
 	region.Ref
 	ours, theirs     Lifecycle
 	joinedLifecycle  Lifecycle
-	lifecyclesMerged bool // true once joinedLifecycle has been computed from the two replicas
+	lifecyclesMerged bool
 	theirsHasData    bool // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
 }
 
@@ -56,17 +55,15 @@ func (j *stateJoiner) mergeLifecycles() {
 	}
 }
 
-// tombstoneCollected reports whether a replica has garbage-collected the tombstone of a deletion: the replica has
-// applied the deletion, but stores no tombstone for the record.
+// tombstoneCollected reports whether a replica has applied latestDeletion and has since purged its tombstone.
 //
-// A merge must not bring that tombstone back. The replica may have collected a later deletion too, and a new deletion
-// that is ordered directly after the old tombstone would lose to that later one.
+// A merge must not restore that tombstone, because the replica may have purged newer ones too. The next expiry would be
+// stamped just above the restored tombstone, and would lose to those newer deletions.
 func tombstoneCollected(generation, stored crdt.Lifecycle, applied crdt.Vector) bool {
 	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
-// sidesMissingDeletion reports, for the local state and for the peer's snapshot, whether it has not yet applied the
-// current record's latest deletion. The rows of such a side predate the deletion.
+// sidesMissingDeletion reports which of the two replicas have not applied the current record's latest deletion.
 func (j *stateJoiner) sidesMissingDeletion() (ours, theirs bool) {
 	return !j.currentRecord.generationTombstones().CoveredBy(j.ourVersion), !j.currentRecord.generationTombstones().CoveredBy(j.theirVersion)
 }
@@ -111,7 +108,7 @@ func (j *stateJoiner) joinRegister(ours, theirs *Row) crdt.Register {
 	now, loss, lost := merge(a, b, j.ourVersion, j.theirVersion)
 	if lost {
 		j.currentRecord.joinedLifecycle.keepLoserIfRevivable(ours.MemberName, loss)
-		if loss.Loser != a || a == ours.Register { // skip a write that a deletion has just revived, because the ledger has already counted it as lost
+		if loss.Loser != a || a == ours.Register { // do not count a local write as lost for a second time
 			j.recordLostWrite(ours.Class, ours.member(), loss)
 		}
 	}

@@ -25,35 +25,31 @@ type Lifecycle struct {
 	// Expiry is a last-writer-wins register that holds the record's expiry time. A deletion that wins against
 	// concurrent writes clears it like any other field.
 	Expiry crdt.Register
-	// EmptiedBy identifies the local write that deleted or emptied the record and left its expiry behind. The expiry
-	// must still apply to concurrent writes, so the garbage collector removes it only after every region has applied
-	// this write. Adding data to the record resets EmptiedBy.
+	// EmptiedBy is the local write that deleted or emptied a record with an expiry. The expiry is kept until every
+	// region has applied that write, so that concurrent writes still expire. Adding data resets EmptiedBy.
 	EmptiedBy crdt.Meta
-	// RevivableWrites holds, for each field, the latest overwritten write from a possibly restored region
-	// (crdt.Origin.Unsynced).
+	// RevivableWrites holds overwritten writes that may become a field's value again, by field name.
 	//
-	// Such a write can survive a deletion that removes the write that overwrote it. Regions that receive the deletion
-	// first then show the overwritten value, so this region must be able to bring it back in order to converge (I7).
+	// A write from an unsynced log can survive the record's deletion (crdt.Lifecycle.Spares). If the deletion removes
+	// the overwriting write, every region must fall back to the surviving write in order to converge (I7).
 	RevivableWrites map[string]crdt.Register
 	// SoftDeletedUpTo marks the record's rows as deleted if they were written at or before this version vector. A
 	// record can be too large to drop in one transaction, so reads ignore these rows until the garbage collector has
 	// dropped them.
 	SoftDeletedUpTo crdt.Vector
-	// LateWriteThreshold is the timestamp at which the record expired, if another region set the expiry and
-	// soft-deleted fields remain. Otherwise it is 0. Fields that this region wrote after that time are reported as
-	// conflicts when they are purged.
+	// LateWriteThreshold is the timestamp at which another region's TTL expired the record, or 0. Soft-deleted fields
+	// that this region wrote after that time are reported as conflicts when they are purged.
 	LateWriteThreshold crdt.Stamp
 }
 
-// A record's Lifecycle is stored as several named rows, called parts. These constants are the names of the rows, or
-// their prefixes.
+// A record's Lifecycle is stored as several database rows, with these names or name prefixes.
 const (
 	ExpiryRowName           = "expires"
 	EmptiedByRowName        = "emptied"
-	SoftDeletedRowPrefix    = "cleared:" // the row name continues with the log whose writes are soft-deleted
-	expiryDeletionRowPrefix = "expired:" // the row name continues with the log that deleted the expired record
-	deletionRowPrefix       = "deleted:" // the row name continues with the log that deleted the record
-	RevivableWriteRowPrefix = "shadow:"  // the row name continues with the name of the written field
+	SoftDeletedRowPrefix    = "cleared:" // followed by the origin of the soft-deleted writes
+	expiryDeletionRowPrefix = "expired:" // followed by the origin of the deletion
+	deletionRowPrefix       = "deleted:" // followed by the origin of the deletion
+	RevivableWriteRowPrefix = "shadow:"  // followed by the field name
 )
 
 // expiryPseudoField stands for a record's expiry in maps that are keyed by field name. Clients cannot use it as a field
@@ -177,8 +173,7 @@ func ChangedLifecycleRows(was, now *Lifecycle) iter.Seq2[string, crdt.Register] 
 	}
 }
 
-// addRevivableWrite keeps an overwritten write to a field in RevivableWrites, unless a later write is already kept
-// there.
+// addRevivableWrite stores r in RevivableWrites, unless a later write to the field is already there.
 func (l *Lifecycle) addRevivableWrite(field string, r crdt.Register) {
 	if l.RevivableWrites == nil {
 		l.RevivableWrites = map[string]crdt.Register{}

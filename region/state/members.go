@@ -94,9 +94,8 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 	return err
 }
 
-// addSurvivingFieldReads extends the read set by the prefs fields that may still have a value after their record is
-// deleted; see crdt.Lifecycle.Spares. The deletion must examine these fields individually, and cannot soft-delete them
-// in bulk.
+// addSurvivingFieldReads adds to the read set the fields that may survive their record's deletion
+// (crdt.Lifecycle.Spares). These fields cannot be soft-deleted in bulk.
 func (r *Rows) addSurvivingFieldReads(from MemberLister) error {
 	if len(r.loadFieldsWrittenAfter) == 0 || len(r.pendingDeletions) == 0 {
 		return nil
@@ -137,9 +136,8 @@ func (c *Tx) loadedMemberNames(class region.Class, key string) []string {
 	return c.memberNamesByRecord[region.Ref{Class: class, Key: key}]
 }
 
-// checkHasLiveMember returns nil if a set or prefs record has a live tag or field, and otherwise an error as
-// deletionRules.checkExists does. The callback reports whether a tag or field was stored when the transaction began,
-// and whether it is still live.
+// checkHasLiveMember returns nil if the record has a tag or field that is not deleted, and region.ErrNotFound if it has
+// none. It returns a region.RetryLaterError if too few rows were loaded to be certain.
 func (c *Tx) checkHasLiveMember(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.loadedMemberNames(ref.Class, ref.Key) {

@@ -10,7 +10,7 @@ import (
 // Row are set.
 type rowPair struct {
 	ours, theirs  Row
-	theirsHasData bool // true if the current or next row of the peer's snapshot holds data, not metadata, of the same record
+	theirsHasData bool // true if the peer's snapshot has data rows for this record at or directly after this key
 }
 
 // outerJoin yields the full outer join of two sorted sequences of rows. It stops with an error if either sequence fails

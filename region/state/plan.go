@@ -36,7 +36,7 @@ type Plan struct {
 }
 
 // NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
-// physical time. floor is an upper bound on the stamps of all tombstones that this region has collected.
+// physical time. maxPurgedStamp is an upper bound on the stamps of all tombstones that this region has collected.
 func NewPlan(c *Tx, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
 	c.localOrigin = entry.Origin
 	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}

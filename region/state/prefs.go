@@ -47,11 +47,10 @@ func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 	return true
 }
 
-// join merges one prefs field with a peer's snapshot. If the peer has removed the field and garbage-collected its
-// tombstone, join stores a substitute tombstone, unless the peer has deleted the whole record.
+// join merges one field of a preferences object with a peer's snapshot.
 //
-// The substitute keeps an empty prefs object in existence. Such an object is stored only as one field tombstone, and
-// the two replicas may have kept different ones, so dropping both would delete the object.
+// If the peer has removed the field and purged its tombstone, join stores a new tombstone. An empty object exists only
+// as long as it has a field tombstone, so dropping the row could delete the object.
 func (prefsRules) join(j *stateJoiner, ours, theirs *Row) {
 	now := j.joinRegister(ours, theirs)
 	behind, _ := j.sidesMissingDeletion()
@@ -61,9 +60,8 @@ func (prefsRules) join(j *stateJoiner, ours, theirs *Row) {
 	setIfChanged(j.Rows.Prefs, ours.member(), ours.Register, now)
 }
 
-// replacementTombstone returns a tombstone for the field value r, in place of the tombstone that the peer has
-// garbage-collected. The substitute must not be stamped later than the original, or it could win against newer writes.
-// If the whole record may have been deleted, the only safe timestamp is 0.
+// replacementTombstone recreates a field's tombstone that the peer has purged. r is the removed value. The result gets
+// the lowest timestamp that the original can have had, so that it cannot win against newer writes.
 func (j *stateJoiner) replacementTombstone(r crdt.Register) crdt.Register {
 	switch {
 	case j.hasDeletions:
@@ -102,7 +100,7 @@ func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Reg
 
 func (prefsRules) applyDeletion(c *Tx, d *deletion) {
 	fields := c.loadedMemberNames(region.Prefs, d.Key)
-	for _, field := range fields { // first purge the fields that an earlier deletion soft-deleted, so that the ledger attributes them to that deletion
+	for _, field := range fields { // finish any earlier deletion first, so that its fields are not attributed to this one
 		c.purgeSoftDeleted(region.Prefs, Member{d.Key, field})
 	}
 	if !d.beginGeneration() {

@@ -57,9 +57,8 @@ func (r *Rows) addLocalDeletionReads(ref region.Ref) {
 	r.addDeletionReads(ref, r.Context.GenerationsEnabled, r.Context.Stable)
 }
 
-// addDeletionReads extends the read set by the rows needed to delete a record. seen is the version vector that the
-// deletion has observed. Later writes from a possibly restored region (crdt.Origin.Unsynced) may survive the deletion,
-// so their rows are loaded to be examined individually.
+// addDeletionReads adds the rows needed to delete a record to the read set. They include the concurrent writes that may
+// survive the deletion. deletionDeps is the version vector that the deletion has observed.
 func (r *Rows) addDeletionReads(ref region.Ref, generational bool, seen crdt.Vector) {
 	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, generational)
 	for log, applied := range r.Context.Applied {
@@ -91,9 +90,8 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 	}
 }
 
-// AddExpiryReads extends the read set by the extra rows that a write needs if its record has an expiry or soft-deleted
-// rows. Call it after the first load, which reveals whether that is the case. It reports whether the store must load
-// rows again.
+// AddExpiryReads adds the extra rows that w needs if its record has an expiry or soft-deleted rows. The record's
+// Lifecycle must already be loaded. It reports whether the store must load more rows.
 func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 	for line := range w.SingleWrites() {
 		if line.Class().Deletable() {

@@ -60,8 +60,7 @@ const MaxPurgedRowsPerTx = 500
 
 // TxContext is the replication state of the region at the start of a transaction.
 type TxContext struct {
-	// Applied is the region's applied version vector, and Stable is the part of it that every region has applied.
-	// Stable is consulted only for logs of possibly restored regions (crdt.Origin.Unsynced).
+	// Applied is the version vector that this region has applied. Stable is the one that all regions have applied.
 	Applied, Stable crdt.Vector
 	// Format is the newest log format version among the events that the database has applied.
 	Format format.Version
@@ -73,9 +72,8 @@ type TxContext struct {
 	MaxPurgedRowsPerTx int
 }
 
-// softDeletableUpTo returns the version vector up to which a deletion may soft-delete rows without examining them. It
-// excludes unobserved writes from possibly restored regions (crdt.Origin.Unsynced), because those may survive the
-// deletion.
+// softDeletableUpTo returns the version vector up to which d may mark rows as deleted without reading them. The vector
+// excludes concurrent writes that may survive the deletion (crdt.Lifecycle.Spares).
 func (b *TxContext) softDeletableUpTo(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
@@ -116,7 +114,7 @@ type Rows struct {
 	needsExistenceScan     map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
 	existenceScanLimit     int                          // the maximum number of tags or fields that an existence check scans in one record
 	loadFieldsWrittenAfter crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
-	fullyLoadedRecords     map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
+	fullyLoadedRecords     map[region.Ref]bool          // records whose deletion drops all rows at once, normally because all are loaded
 	pendingSetDeletions    map[region.Ref]bool          // the sets that the transaction may delete
 	pendingExpiries        map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }

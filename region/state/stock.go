@@ -44,8 +44,8 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	return result, nil
 }
 
-// stockDeltas returns the amount by which w raises each total of the stock. It never lets the local escrow account
-// spend more than its balance (I18). The caller fills in the account and the log of each crdt.Line.
+// stockDeltas returns the amounts that w adds to the stock's running totals. It never overdraws this region's escrow
+// account (I18). The caller must set the account and the log in each key of the result.
 func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 	own, units := p.EscrowAccounts.Own, stock.Units()
 	switch w.Op {

@@ -14,13 +14,12 @@ type SoftDeleteSweep struct {
 	Ranges []MemberRange
 }
 
-// MemberRange selects the rows of the record Key whose names lie between First and Last, inclusive. A row's name is its
-// tag or field name. For a row of a text, it is the ID of the first character: the origin, a space, and a 19-digit
-// number.
+// MemberRange selects the rows of the record Key with names from First to Last, inclusive. A row is named after its
+// tag, its field or, in a text, the ID of its first character.
 type MemberRange struct{ Key, First, Last string }
 
-// AddSweepReads selects the rows that a garbage collection step examines: for each record, the range from its first to
-// its last row in members, which must be sorted. The store then loads all tags or fields in these ranges.
+// AddSweepReads adds the given tags or fields to the read set for purging, as one range per record. members must be
+// sorted.
 func (r *Rows) AddSweepReads(class region.Class, members []Member) {
 	r.Sweep.Class = class
 	for i, m := range members {

@@ -65,7 +65,7 @@ func (textRules) applyDeletion(c *Tx, d *deletion) {
 	doc := c.Rows.Text[d.Key]
 	c.addTextConflict(d.Key, doc, d.Saw, d.Meta)
 	if !c.Rows.fullyLoadedRecords[d.Ref] && c.exceedsRowPurgeBudget(doc) {
-		doc = text.New(nil) // the text is too large to drop now: drop only its sentinel row, and soft-delete the other rows
+		doc = text.New(nil) // the text is too large for one transaction, so leave its rows to the garbage collector
 		c.Rows.Text[d.Key] = doc
 		d.lifecycle.softDeleteUpTo(c.Rows.Context.Applied)
 	}
@@ -148,11 +148,8 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(region.Event{Kind: region.TextSplice, Key: w.Key, Splice: &op}), nil
 }
 
-// mayPredateDeletion reports whether the version on which an edit is based may be older than the text's latest
-// deletion.
-//
-// After the tombstone is garbage-collected, false positives are possible. They occur only if the current text is empty
-// at that version, because any visible character proves that the version is newer than the deletion.
+// mayPredateDeletion reports whether an edit's base version may be older than the text's latest deletion. False
+// positives are possible, but only if the text is empty at that version.
 func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(seen) {
 		return true

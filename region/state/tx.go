@@ -22,10 +22,10 @@ type Tx struct {
 	memberNamesByRecord map[region.Ref][]string // the sorted names of each record's loaded tags or fields; built lazily
 	readOnlyTexts       map[string]bool         // texts shared with another transaction, which must not be modified
 	droppedTextRows     int                     // the number of rows of deleted texts dropped so far
-	conflictIndex       map[entryAndKey]int     // the index in Ledger.Conflicts of the conflict that combines the lost fields of one log entry and prefs record
+	conflictIndex       map[entryAndKey]int     // indexes into Ledger.Conflicts, so that fields written together share one conflict record
 }
 
-// NewTx returns a transaction on rows for the region named self.
+// NewTx returns a transaction on the rows of localRegion.
 func NewTx(self string, rows *Rows) *Tx {
 	return &Tx{Rows: rows, Ledger: LedgerDelta{EventCounts: map[LedgerKey]*EventCounts{}}, localRegion: self}
 }
@@ -37,15 +37,12 @@ func (c *Tx) ApplyEntry(e *region.Entry) {
 	}
 }
 
-// apply merges one event into its row, and counts the event in the ledger if this region wrote it. The parameter at
-// gives the event's log position.
-//
-// That includes this region's own old events that a peer sends back after a restore, because the restored database
-// lacks their counts too (I9).
+// apply merges one event into its row. If this region wrote the event, apply also counts it in the ledger (I9). Events
+// recovered from a peer after a restore are counted too, because their counts were lost with them.
 func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	class, own := ev.Class(), at.Origin.Region == c.localRegion
 	if !own && c.Pins.IsPinned(class, ev.Key) {
-		return // the key is pinned here, but a region with a different topology.yaml wrote it
+		return // ignore a misconfigured peer's write to a key that only this region may store
 	}
 	at.Stamp = ev.Stamp
 	tracked := c.applyToRows(ev, at, deps)
@@ -55,7 +52,7 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	tally := c.Ledger.countsFor(at.Origin, class)
 	tally.Committed++
 	switch {
-	case ev.Kind == region.PinnedPlaceholder: // the key was never replicated, so a restored database gets back only a placeholder, and the data is lost
+	case ev.Kind == region.PinnedPlaceholder: // a peer has returned an event that this database lost, but without its data, which was never replicated
 		tally.Lost++
 	case !tracked:
 		tally.Merged++
@@ -100,9 +97,8 @@ func (c *Tx) putRegister(lifecycle *Lifecycle, cell *RowChange[crdt.Register], e
 	}
 }
 
-// recordLostWrite counts a write that lost a merge in the ledger, if this region wrote it. For a key that is pinned to
-// this region it stores no conflict record, because dashboards in other regions display conflicts with their values
-// (I11).
+// recordLostWrite updates the ledger for a local write that lost a merge. It stores no conflict record for a key that
+// must stay in this region, because other regions can read conflict records (I11).
 func (c *Tx) recordLostWrite(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.localRegion {
 		return

@@ -49,7 +49,7 @@ func (t *Topology) Cluster(region string) (NATSCluster, bool) {
 	}
 	c, err := parseCluster(url)
 	c.Credentials, c.NamePrefix, c.Replicas = t.NATS.Credentials[region], t.NATS.NamePrefix, cmp.Or(t.NATS.Replicas, 3)
-	return c, err == nil // Validate reports a parse error.
+	return c, err == nil // The error can be dropped here, because Validate reports it.
 }
 
 // parseCluster accepts nats://a:4222,b:4222 and nats://a:4222,nats://b:4222. Its errors do not show

@@ -10,7 +10,7 @@ import (
 func (t *Topology) ForContainers() *Topology {
 	named := *t
 	named.Regions = slices.Clone(t.Regions)
-	named.Insecure = t.Insecure || t.TrustPath == "" // The container networks are private.
+	named.Insecure = t.Insecure || t.TrustPath == "" // Plaintext is acceptable, because the container networks are private.
 	for i := range named.Regions {
 		r := &named.Regions[i]
 		for _, p := range t.services(r) {

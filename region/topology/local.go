@@ -55,9 +55,8 @@ func (t *Topology) fillAddresses() error {
 // IsMultiHost reports whether regions dial each other at addresses that are not loopback.
 func (t *Topology) IsMultiHost() bool { return t.firstNonLoopbackSetting() != "" }
 
-// firstNonLoopbackSetting returns the name, such as us.http, of the first HTTP or NATS address of a region that is not
-// loopback, or "" if there is none. Such an address indicates several machines, between which loopback defaults would
-// not work.
+// firstNonLoopbackSetting returns the name of the first HTTP or NATS setting with a non-loopback address, such as
+// "us.http". It returns "" if there is none.
 func (t *Topology) firstNonLoopbackSetting() string {
 	for _, r := range t.Regions {
 		if r.HTTP != "" && !isLoopback(r.HTTP) {
@@ -85,8 +84,8 @@ func (t *Topology) needsDefaultLinks() bool {
 	return !slices.ContainsFunc(t.Regions, func(r Region) bool { return r.HTTP != "" || r.NATS != "" })
 }
 
-// fillLinks adds the missing proxy addresses. The last two digits of a port are the positions of dialer and target in
-// the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has position 0.
+// fillLinks assigns default addresses to the proxies between regions. A port's last two digits number the dialing and
+// the target region: 21012 leads from the first region to the second. The witness has the number 0.
 func (t *Topology) fillLinks() {
 	t.Links.ToxiproxyAPI = cmp.Or(t.Links.ToxiproxyAPI, loopbackAddress(8474))
 	if t.Links.Listeners == nil {

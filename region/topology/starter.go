@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// StarterFile returns the content of a new topology.yaml with the named regions (by default us, eu and ap) and
-// commented examples of common settings. ports is the offset for all loopback ports. The arguments are validated only
-// when the file is loaded.
+// StarterFile returns the content of a new topology.yaml, with commented examples of common settings. The regions
+// default to us, eu and ap. portOffset is added to all loopback ports. The arguments are not validated.
 func StarterFile(ports int, names ...string) []byte {
 	if len(names) == 0 {
 		names = []string{"us", "eu", "ap"}

@@ -71,8 +71,8 @@ type Retention struct {
 	LogAge time.Duration `yaml:"log_age,omitempty"`
 }
 
-// LogAgeOrDefault returns LogAge, or one hour if it is unset. Load leaves the field unset, so that a topology written
-// back to a file has no log_age key, which older builds (up to 210faf3) reject.
+// LogAgeOrDefault returns LogAge, or one hour if it is unset. The default is not stored in the field, because older
+// builds reject a file that contains log_age.
 func (r Retention) LogAgeOrDefault() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
 
 // Relay configures fetching an unreachable region's log through a third region.

@@ -61,8 +61,8 @@ func (r *literalVisitor) Visit(node ast.Node) ast.Visitor {
 	return r
 }
 
-// visitKey turns a map key into a string, exactly as written. It rejects "witness" or "listeners" without a value as
-// ambiguous, because {} and an absent key have opposite meanings.
+// visitKey turns a map key into a string, exactly as written. It rejects the keys "witness" and "listeners" if they
+// have no value, which could mean either enabled or disabled.
 func (r *literalVisitor) visitKey(n *ast.MappingValueNode) {
 	key := n.Key.GetToken()
 	if value := n.Value.GetToken(); value.Type == token.ImplicitNullType && (key.Value == "witness" || key.Value == "listeners") {
