@@ -63,9 +63,8 @@ type Config struct {
 	Progress io.Writer `json:"-"`
 }
 
-// keyRotationPeriod is how often the workload switches to new keys for records that are deleted or expire. After one
-// write with an unknown outcome, the checker can verify little about such a record, so new keys keep the check
-// effective. Switching keys also bounds the size of the records that atomic batches write.
+// keyRotationPeriod is how often the workload switches to new keys for deletable records and batches. One write of
+// unknown outcome makes a deletable record nearly uncheckable. Records that batches write would grow without bound.
 const keyRotationPeriod = 15 * time.Second
 
 func (c Config) withDefaults() Config {

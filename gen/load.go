@@ -23,7 +23,7 @@ type Load struct {
 	picker     *targetPicker
 	sessions   []clientSession
 	lagSampler *lagSampler
-	recorder   *measure.Recorder // set by Run
+	recorder   *measure.Recorder // collects outcomes and latencies; set by Run
 	history    *history.Writer   // nil unless the run is recorded
 
 	firstSessionID int // offset of this load's session numbers in a history shared with other loads

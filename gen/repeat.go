@@ -43,7 +43,7 @@ func (l *Load) sendWithRetries(o scheduledOp, body *bytes.Buffer) (client.Respon
 			break
 		}
 		switch measure.OutcomeOf(o.op.Kind, again.Status, err) {
-		case measure.OK, measure.Refused: // only these outcomes are final; an unavailable retry says nothing about the first request
+		case measure.OK, measure.Refused: // only success and refusal are final; after a 503 the first attempt's outcome is still unknown
 			return again, nil
 		}
 	}

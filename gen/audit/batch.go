@@ -8,9 +8,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// batchGroup is a set of atomic batches that write the same records. Each batch also adds a unique tag, its receipt, to
-// the group's tag set, so a reader can see which batches were applied. Other operations may claim and release the
-// group's handles (unique names), but write none of its other records.
+// batchGroup is a set of atomic batches that write the same records. Each batch also adds a unique tag, its receipt,
+// which shows readers that the batch was applied. No other operation writes these records, except for the handles.
 type batchGroup struct {
 	receiptsKey    string
 	batches        []*atomicRequest
@@ -40,9 +39,8 @@ func newBatchGroups(batches []*atomicRequest) (all []*batchGroup) {
 	return all
 }
 
-// checkBatches checks that batches are atomic. Each batch adds a unique tag, its receipt. A read that shows the receipt
-// must show all of the batch's writes, and any other read must show none. checkBatches also records which batches are
-// part of the final state.
+// checkBatches checks that every read shows all of a batch's writes or none. It also records which batches are part of
+// the final state.
 func (j *checker) checkBatches() {
 	looks, ends := map[string][]*atomicRequest{}, j.finalState.snapshotsByRegion()
 	for _, look := range j.atomicRequests(workload.Read) {
@@ -60,7 +58,7 @@ func (j *checker) checkBatches() {
 	}
 }
 
-// checkAtomicRead checks that the multi-record read look shows each batch of the group c entirely or not at all.
+// checkAtomicRead checks that a multi-record read shows each batch of group c entirely or not at all.
 func (j *checker) checkAtomicRead(c *batchGroup, look *atomicRequest) {
 	shown := recordsSnapshot{}
 	for _, o := range look.operations {
@@ -108,8 +106,8 @@ func (s *FinalState) snapshotsByRegion() map[string]recordsSnapshot {
 	return all
 }
 
-// appliedBatchesIn returns the batches whose receipt (the unique tag that each batch adds) appears in the snapshot
-// shown. It returns nil if the snapshot does not include the tag set with the receipts.
+// appliedBatchesIn returns the batches that snapshot shows as applied, judging by the unique tag that each batch adds.
+// It returns nil if snapshot does not include the tags.
 func (c *batchGroup) appliedBatchesIn(shown recordsSnapshot) map[*atomicRequest]bool {
 	receipts := shown[valueID{workload.Tags, c.receiptsKey, ""}]
 	if receipts == nil {
@@ -124,8 +122,8 @@ func (c *batchGroup) appliedBatchesIn(shown recordsSnapshot) map[*atomicRequest]
 	return applied
 }
 
-// checkAtomicity returns nil if each record in the snapshot shown reflects exactly those batches whose receipt tags are
-// in the snapshot. If unowned is true, records that rely on the uniqueness of handles are skipped.
+// checkAtomicity returns nil if snapshot shows each batch entirely or not at all. If skipHandles is true, it ignores
+// the records that rely on handles being unique.
 func (c *batchGroup) checkAtomicity(shown recordsSnapshot, unowned bool) *mismatch {
 	applied := c.appliedBatchesIn(shown)
 	if applied == nil {

@@ -17,8 +17,8 @@ type batchWrites struct {
 	appliedBatches map[*atomicRequest]bool
 }
 
-// dependsOnHandles reports whether checking the record relies on handles (unique names) being linearizable. That is so
-// for a handle itself, and for a profile that batches create and delete while they claim and release its handles.
+// dependsOnHandles reports whether the record is a handle (unique name), or a profile that is created and deleted
+// together with handles. Checking such a record assumes that handles are linearizable.
 func (s batchWrites) dependsOnHandles() bool {
 	return slices.ContainsFunc(s.writes, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
@@ -85,8 +85,7 @@ func (s batchWrites) checkAddedMembers(a *responseBody) *mismatch {
 }
 
 // checkProfile checks that a profile exists exactly if the applied batches created it more often than they deleted it.
-// Creations and deletions alternate, because the same batches claim and release a handle (unique name). A put with
-// If-Match is not a creation.
+// A profile cannot be created twice in a row, because each creation claims a unique name that only a deletion releases.
 func (s batchWrites) checkProfile(a *responseBody) *mismatch {
 	puts, deletions, changes, written := 0, 0, 0, false
 	for _, o := range s.writes {
@@ -113,9 +112,8 @@ func (s batchWrites) checkProfile(a *responseBody) *mismatch {
 	return nil
 }
 
-// checkHandle checks the holder of a handle (unique name) against the applied batches. The holder must have claimed the
-// handle once more than it released it, and every other claimant equally often. Claims outside batches do not
-// interfere, because they use other claimants.
+// checkHandle checks the holder of a handle (unique name) against the applied batches. The holder must have one more
+// claim than releases. Every other user of the batches must have as many claims as releases.
 func (s batchWrites) checkHandle(a *responseBody) *mismatch {
 	given := map[string]int{}
 	for _, o := range s.writes {

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// logWrites holds, in log order, the acknowledged writes that are certainly in one region's log. Text edits are
-// excluded: the version vector in their responses may overstate their causal dependencies.
+// logWrites holds the acknowledged writes of one region's log, in log order. It omits text edits, because their
+// responses do not reveal their exact log position.
 type logWrites struct {
 	writes       []*operation
 	lastSentUpTo []*operation // element i is the most recently sent write of writes[:i+1]

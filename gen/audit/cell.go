@@ -42,7 +42,7 @@ type valueWrite struct {
 	*operation
 	maybeDeleted    bool          // whether a deletion may have removed the write; its outcome is then treated as unknown
 	setsValue       bool          // true if the write sets the value, false if it removes the value
-	sawRemovedValue bool          // whether this removal is known to have seen the value that it removes, whatever its version vector says
+	sawRemovedValue bool          // whether this removal certainly saw the value that it removes
 	value           string        // the value written to a register
 	delta           int64         // the amount added to a counter
 	runningTotal    counterTotals // the total of the acknowledged writes in the same log, up to and including this write
@@ -119,11 +119,10 @@ func (c *valueHistory) indexWrites() {
 	}
 }
 
-// lastCoveredWrite returns the last acknowledged write in the log origin that satisfies wanted and is covered by the
-// version vector claim, or nil. That write has observed all earlier writes of its log.
+// lastCoveredWrite returns the last acknowledged write in origin's log that satisfies wanted and that vector covers, or
+// nil.
 //
-// A write counts as covered only if claim covers the whole version vector of its response. Its log position is not
-// enough: a removal that found nothing adds no log entry, and may have observed more than the preceding entry did.
+// It compares whole version vectors, because a removal that found nothing has no log position of its own.
 func (c *valueHistory) lastCoveredWrite(origin crdt.Origin, claim crdt.Vector, wanted func(*valueWrite) bool) *valueWrite {
 	log := c.ackedWritesByLog[origin]
 	for i := countWritesUpTo(log, claim[origin]) - 1; i >= 0; i-- {

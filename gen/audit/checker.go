@@ -21,7 +21,7 @@ type checker struct {
 	finalState           *FinalState
 	linearizationTimeout time.Duration // the time limit of the linearizability search for one handle (unique name)
 	lostLogEnds          crdt.Vector   // the last surviving entry of each log whose region lost its disks
-	logEndsAtRecovery    crdt.Vector   // the last entry of each lost log that peers had when its region recovered; a backup may add more later
+	logEndsAtRecovery    crdt.Vector   // how much of each lost log the peers had when the log's region recovered
 	lostWrites           []LostWrite
 	appliedBatches       map[*atomicRequest]bool // the batches that are part of the final state
 
@@ -121,8 +121,7 @@ func (j *checker) finalStateProperty(class workload.DataClass) *Property {
 	return &j.finalStateProperties[slices.IndexFunc(j.finalStateProperties, func(p Property) bool { return p.Name == PropertyNameOf(class) })]
 }
 
-// checkFinalState checks each final read as a response that must reflect every write, and compares the regions with
-// each other (I7).
+// checkFinalState checks that the final state reflects every write and is equal in all regions (I7).
 func (j *checker) checkFinalState() {
 	all := j.finalState.Vector.Clone()
 	for _, o := range j.ops {
@@ -149,8 +148,7 @@ func (j *checker) checkFinalState() {
 	}
 }
 
-// finalObservation returns the constraints on the reads of the final state: they must reflect the version vector claim,
-// and may reflect any write of the history.
+// finalObservation describes a read of the final state. The read must reflect vector, and may reflect any write.
 func (j *checker) finalObservation(claim crdt.Vector) observation {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.StartedAt)) }
 	return observation{vector: claim, writesSentBefore: math.MaxInt64, readStart: since(j.finalState.ReadStart), readEnd: since(j.finalState.ReadEnd)}

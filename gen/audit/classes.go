@@ -22,7 +22,7 @@ type dataClassRules struct {
 	// The remaining fields are optional.
 
 	mayBeNoOp          func(*operation) bool                    // reports whether an acknowledged write may have changed nothing
-	checkWholeRecords  func(j *checker, wrong map[valueID]bool) // checks rules that span a record's values; skips the records in wrong, which were already reported
+	checkWholeRecords  func(j *checker, wrong map[valueID]bool) // checks rules that involve several values of a record, such as word order
 	bodyIsUserJSON     bool                                     // whether the body of a write is the client's own JSON value rather than arguments
 	deletionWins       bool                                     // whether a deletion also removes concurrent writes, so that only later writes survive
 	mayShowLaterWrites bool                                     // whether the response to a write may also reflect writes that were applied after it

@@ -104,8 +104,7 @@ func (m *deletableRecord) checkScenario(f deletionScenario, members []*valueHist
 	return cmp.Or(wrong, m.checkExpiry(f, a, s))
 }
 
-// possibleScenarios returns the orderings of the record's deletions and writes that the read described by s may
-// reflect. There is at least one.
+// possibleScenarios returns the orderings of deletions and writes that the read s may reflect. There is at least one.
 func (m *deletableRecord) possibleScenarios(s observation) []deletionScenario {
 	var fates []deletionScenario
 	if m.rules.deletionWins {
@@ -120,8 +119,7 @@ func (m *deletableRecord) possibleScenarios(s observation) []deletionScenario {
 	return fates
 }
 
-// latestDeletions returns the candidates for the most recent deletion that the read described by s reflects. A deletion
-// is no candidate if the read must reflect a causally later deletion.
+// latestDeletions returns the deletions that could be the most recent one visible to the read s.
 func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 	var included []*operation
 	overtaken := func(d *operation) bool {
@@ -138,8 +136,8 @@ func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 	return slices.DeleteFunc(some, overtaken)
 }
 
-// observedRemoveScenario returns the scenario for a counter or a set, where a deletion removes exactly the writes that
-// its region had applied.
+// observedRemoveScenario determines which writes to a counter or set survive its deletions. A deletion removes exactly
+// the writes that its region had applied.
 func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario {
 	included := slices.DeleteFunc(m.latestDeletions(s), func(d *operation) bool { return !s.mustInclude(d) })
 	ends := m.possiblyExpiredWrites(s)
@@ -160,8 +158,8 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 	}
 }
 
-// maxExtraEvents returns an upper bound for the log events that expiries and deletions of the record have caused, in
-// addition to one event per client write. The parameter logs is the number of logs in all regions.
+// maxExtraEvents returns the most log events that the record's expiries and deletions can have added, beyond one per
+// client write.
 func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
 	// Setting an expiry takes one event. When the expiry passes, each log may get two more: one deletes the record and
 	// one clears the expiry. A write that finds the record expired may add the same two. Each removal may add one event
@@ -170,7 +168,7 @@ func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
 		n = int64(len(m.expirySetters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.deletionsAndTagRemovals))
 	}
 	for _, w := range m.writes {
-		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // a write made before its region synced with a peer may be committed again after each deletion
+		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // an unsynced region's write can survive a deletion, and is then logged again
 			n += int64(len(m.deletions) + len(m.expirySetters))
 		}
 	}

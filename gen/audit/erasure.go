@@ -1,11 +1,11 @@
 package audit
 
-// Erasure holds observations about one or more erasures. The zero value breaks no rule.
+// ErasureFindings lists the problems found with erasures of personal data. The zero value means none.
 type Erasure struct {
-	LostID  string   // the ID of an acknowledged erasure that the regions do not know, though no fault permits its loss
-	Overdue string   // what an erasure still waits for at its deadline
+	LostID  string   // the ID of an acknowledged erasure request that the regions have wrongly lost
+	Overdue string   // why an erasure had not finished by its deadline
 	Traces  []string // the places where data of a subject was found after its erasure was done
-	Missing []string // the acknowledged writes that no erasure covers and that a region lacks
+	Missing []string // acknowledged writes that are missing although they were not to be erased
 }
 
 // Check returns a *BrokenPromise for the first rule that the observations break, or nil.

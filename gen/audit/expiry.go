@@ -12,8 +12,8 @@ import (
 // noExpiry is the expiry time of a record without a TTL.
 const noExpiry = math.MaxInt64
 
-// nearExpiryMargin applies to a write that recreates a deleted record. If the record's old expiry is at most this far
-// in the future, the write treats that expiry as passed (expiry property 4 in docs/guarantees.md).
+// nearExpiryMargin is how early an expiry may take effect when a write recreates a deleted record. See expiry property
+// 4 in docs/guarantees.md.
 const nearExpiryMargin = 500 * time.Millisecond
 
 // parseExpiry parses the operation's X-Expires header and converts it to an offset from started, the start of the
@@ -30,9 +30,8 @@ func (o *operation) parseExpiry(started time.Time) error {
 	return nil
 }
 
-// markWritesPastExpiry marks the writes that may have been acknowledged without being logged (decision 039). That
-// happens if a write arrives after the expiry time that it carries, and another write had already given the record the
-// same expiry.
+// markWritesPastExpiry marks the writes that may have arrived after their own expiry time. If the record already had
+// that same expiry, a region acknowledges such a write without logging it (decision 039).
 func markWritesPastExpiry(ops []*operation, skew time.Duration) {
 	type expiry struct {
 		record valueID
@@ -52,8 +51,7 @@ func markWritesPastExpiry(ops []*operation, skew time.Duration) {
 	}
 }
 
-// possiblyExpiredWrites returns the writes that set an expiry which may have taken effect by the time of the read
-// described by s.
+// possiblyExpiredWrites returns the writes whose expiry may have taken effect before the read s.
 func (m *deletableRecord) possiblyExpiredWrites(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if setter.StartNanos < s.writesSentBefore && setter.expiryNanos <= s.readEnd+m.maxClockSkew && !m.expiryReplacedInTime(setter, s) {
@@ -63,9 +61,9 @@ func (m *deletableRecord) possiblyExpiredWrites(s observation) (some []*operatio
 	return some
 }
 
-// expiryReplacedInTime reports whether the expiry set by the write setter certainly never took effect. Two conditions
-// must hold. Another write replaced the expiry before it passed; regions wait for such replacements before they delete
-// a record. And no region wrote the record after the expiry time without knowing the replacement.
+// expiryReplacedInTime reports whether setter's expiry was certainly replaced before it could take effect. Garbage
+// collection waits for a replacement to replicate, but client writes do not. So every write after the old expiry time
+// must have seen the replacement.
 func (m *deletableRecord) expiryReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
 	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayRunAfterExpiry(x, setter) }) {
@@ -93,15 +91,13 @@ func (m *deletableRecord) isRecreatedBy(w *operation) bool {
 	})
 }
 
-// mayRunAfterExpiry reports whether the write w may have been executed after the expiry time that the write setter set,
-// allowing for clock skew.
+// mayRunAfterExpiry reports whether write w may have run after setter's expiry time, allowing for clock skew.
 func (m *deletableRecord) mayRunAfterExpiry(w, setter *operation) bool {
 	return w.outcomeUnknown() || w.EndNanos+m.maxClockSkew >= setter.expiryNanos
 }
 
-// findRecreationsNearExpiry returns the writes that may have recreated a deleted counter or set within nearExpiryMargin
-// before its old expiry. Such a write treats the record as expired, so concurrent writes to the old record may be lost.
-// A write that itself sets the old expiry, or an earlier one, has no such effect.
+// findRecreationsNearExpiry returns the writes that may have recreated a deleted counter or set just before its old
+// expiry. Such a write makes the old record expire early, which can discard concurrent writes.
 func (m *deletableRecord) findRecreationsNearExpiry() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
 		return w.IfMatch || w.Kind == workload.RemoveTag || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
@@ -120,8 +116,8 @@ func (m *deletableRecord) expiryMayBeIgnored(w *operation) bool {
 	})
 }
 
-// mustHaveExpired reports whether, in the given scenario, the record certainly expired before the read described by s:
-// the expiry set by the write setter had passed, and no other write can have replaced it.
+// mustHaveExpired reports whether the record certainly expired before the read s, in scenario f. That is so if setter's
+// expiry had passed and no other write can have replaced it.
 func (m *deletableRecord) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
 	if !s.mustInclude(setter) || setter.expiryNanos >= s.readStart-m.maxClockSkew || f(setter) != writeSurvives || m.expiryMayBeIgnored(setter) {
 		return false
@@ -152,8 +148,7 @@ func (m *deletableRecord) checkExpiry(f deletionScenario, a *responseBody, s obs
 	return nil
 }
 
-// mayExpireDuring reports whether the record may have expired while the read described by s was in progress. The
-// receiver may be nil.
+// mayExpireDuring reports whether the record may have expired during the read s. The receiver may be nil.
 func (m *deletableRecord) mayExpireDuring(s observation) bool {
 	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.expiryNanos >= s.readStart-m.maxClockSkew && setter.expiryNanos <= s.readEnd+m.maxClockSkew

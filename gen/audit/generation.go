@@ -6,9 +6,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// This file checks records that may expire many times. Each expiry begins a new generation of the record, but responses
-// do not identify generations. The functions here therefore report only what follows from version vectors and times,
-// and are conservative otherwise. A "setter" is a write that sets an expiry.
+// This file checks records that expire repeatedly. Each expiry begins a new generation (lifetime) of the record.
+// Responses do not identify generations, so the checks infer them conservatively from version vectors and times. A
+// "setter" is a write that sets an expiry.
 
 // maxWritesForExpiryCheck limits the check of which writes survive each expiry of a record. The check takes cubic time,
 // so it is skipped for records with more writes.
@@ -29,8 +29,7 @@ func memoize(compute operationRelation) operationRelation {
 	}
 }
 
-// expiryRelations holds memoized predicates that relate a write to another write that set an expiry. Each caches a
-// method of deletableRecord; see memoizeExpiryRelations.
+// expiryPredicateCache caches costly tests of how a write is ordered relative to an expiry of its record.
 type expiryRelations struct{ foundRecordExpired, followsExpiry, mayDeleteExpired, inLaterGeneration, expiresWithWrite operationRelation }
 
 func (m *deletableRecord) memoizeExpiryRelations() {
@@ -39,14 +38,14 @@ func (m *deletableRecord) memoizeExpiryRelations() {
 	}
 }
 
-// latestExpiry returns the latest time to which other writes may have extended the expiry set by the write setter. Only
-// writes for which visible returns true count. A write that found the record already expired extends nothing.
+// latestExpiry returns the latest time to which other writes may have extended setter's expiry. It counts only the
+// writes that pass the filter visible.
 func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
 	horizon := setter.expiryNanos
 	for grown := true; grown && horizon != noExpiry; {
 		grown = false
 		for _, rival := range m.expirySetters {
-			tooLate := rival.StartNanos-m.maxClockSkew > horizon && rival.happenedAfter(setter)
+			tooLate := rival.StartNanos-m.maxClockSkew > horizon && rival.happenedAfter(setter) // a write that finds the record expired extends nothing
 			if rival.expiryNanos > horizon && !tooLate && !setter.happenedAfter(rival) && visible(rival) {
 				horizon, grown = rival.expiryNanos, true
 			}
@@ -55,42 +54,40 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 	return horizon
 }
 
-// writeFoundRecordExpired reports whether the write w certainly found the record expired. That is so if its region had
-// applied the write setter, and both the expiry set there and every extension that the region could have known had
-// passed.
+// writeFoundRecordExpired reports whether write w certainly found the record expired. The region of w must have known
+// setter's expiry. That expiry and all its possible extensions must have passed.
 func (m *deletableRecord) writeFoundRecordExpired(w, setter *operation) bool {
 	return w.StartNanos-m.maxClockSkew > setter.expiryNanos && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
 		w.StartNanos-m.maxClockSkew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
-// writeFollowsExpiry reports whether the write w certainly belongs to a new generation (lifetime) of the record that
-// began because the expiry set by the write setter had passed. It is false if a client's deletion may have intervened.
+// writeFollowsExpiry reports whether write w certainly belongs to the new record that began after setter's expiry. It
+// returns false if a client may have deleted the record between the two writes.
 func (m *deletableRecord) writeFollowsExpiry(w, setter *operation) bool {
 	return m.foundRecordExpired(w, setter) && m.priorWritesAllSynced(w) &&
 		!slices.ContainsFunc(m.deletionsAndTagRemovals, func(d *operation) bool { return !setter.hasObserved(d) && !d.happenedAfter(w) })
 }
 
-// priorWritesAllSynced reports whether every write before, or concurrent with, the write w came from a region that had
-// synced with a peer. Only then does a deletion reliably begin a new generation (lifetime) of the record.
+// priorWritesAllSynced reports whether all writes that may precede w came from regions that had synced with a peer. A
+// write from an unsynced region can survive a concurrent deletion.
 func (m *deletableRecord) priorWritesAllSynced(w *operation) bool {
 	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.outcomeUnknown() || inUnsyncedEpoch(x)) && !x.happenedAfter(w) })
 }
 
-// mayFollowExpiry reports whether the write w may have seen the expiry set by the write setter and found it passed. If
-// so, w may belong to a later generation (lifetime) of the record.
+// mayFollowExpiry reports whether write w may have run after setter's expiry, in a region that knew that expiry.
 func (m *deletableRecord) mayFollowExpiry(w, setter *operation) bool {
 	return w != setter && setter.expiryNanos != noExpiry && m.mayRunAfterExpiry(w, setter) && w.mayHaveObserved(setter)
 }
 
-// mayHaveDeletedExpired reports whether the write w may have deleted the expired record, as the first write in its
-// region after the expiry set by the write setter.
+// mayHaveDeletedExpired reports whether w may be its region's first write after setter's expiry. Such a write deletes
+// the expired record.
 func (m *deletableRecord) mayHaveDeletedExpired(w, setter *operation) bool {
 	return !w.IfMatch && m.mayFollowExpiry(w, setter) &&
 		!slices.ContainsFunc(m.writes, func(x *operation) bool { return w.happenedAfter(x) && m.followsExpiry(x, setter) })
 }
 
-// generationsMayHaveDiverged reports whether the region of the write w may have been partitioned from another writing
-// region while the record expired more than once. The writes of either region may then be lost.
+// generationsMayHaveDiverged reports whether the record may have expired twice while the region of write w was cut off
+// from another writing region. Either region's writes may then be lost.
 func (m *deletableRecord) generationsMayHaveDiverged(w *operation) bool {
 	return slices.ContainsFunc(m.expirySetters, func(first *operation) bool {
 		return slices.ContainsFunc(m.expirySetters, func(second *operation) bool { return m.mayFollowExpiry(second, first) && m.mayFollowExpiry(w, second) }) &&
@@ -100,8 +97,8 @@ func (m *deletableRecord) generationsMayHaveDiverged(w *operation) bool {
 	})
 }
 
-// inSameOrEarlierGeneration reports whether the write w certainly belongs to the same generation of the record as the
-// write setter, or to an earlier one. A generation is the record's lifetime between two deletions or expiries.
+// inSameOrEarlierGeneration reports whether write w is certainly in no later generation of the record than setter is.
+// Each deletion or expiry begins a new generation.
 func (m *deletableRecord) inSameOrEarlierGeneration(w, setter *operation) bool {
 	if w == setter || setter.happenedAfter(w) {
 		return true
@@ -113,8 +110,8 @@ func (m *deletableRecord) inSameOrEarlierGeneration(w, setter *operation) bool {
 		m.priorWritesAllSynced(setter) && !m.generationsMayHaveDiverged(setter)
 }
 
-// isInLaterGeneration reports whether the write w certainly belongs to a later generation (lifetime) of the record than
-// the write setter. That can be so even if the region of w had not applied setter.
+// isInLaterGeneration reports whether an expiry of the record certainly lies between setter and the later write w. The
+// region of w need not have applied setter.
 func (m *deletableRecord) isInLaterGeneration(w, setter *operation) bool {
 	return m.followsExpiry(w, setter) ||
 		slices.ContainsFunc(m.expirySetters, func(known *operation) bool {
@@ -122,15 +119,14 @@ func (m *deletableRecord) isInLaterGeneration(w, setter *operation) bool {
 		})
 }
 
-// survivesExpiries reports whether the write w certainly outlasts the expiries set by all writes in ends. It does if it
-// was made after the record had expired, because an old expiry does not delete the recreated record.
+// survivesExpiries reports whether write w certainly survives the expiries of all setters. An expiry does not delete
+// writes that were made after the record had expired.
 func (m *deletableRecord) survivesExpiries(w *operation, ends []*operation) bool {
 	return len(m.writes) <= maxWritesForExpiryCheck && !slices.ContainsFunc(ends, func(setter *operation) bool { return !m.inLaterGeneration(w, setter) }) && !m.generationsMayHaveDiverged(w)
 }
 
-// writeExpiresWith reports whether the write w is certainly gone once the expiry set by the write setter has taken
-// effect. For a counter or a set, that is uncertain if another write may have recreated the deleted record, because
-// recreating it clears the expiry.
+// writeExpiresWith reports whether setter's expiry certainly deletes write w. It returns false for a counter or set
+// that may have been deleted and recreated, because recreation clears the expiry.
 func (m *deletableRecord) writeExpiresWith(w, setter *operation) bool {
 	removesExpiry := func(x *operation) bool {
 		findsAbsent := x.Expires == "" && slices.ContainsFunc(m.deletionsAndTagRemovals, func(d *operation) bool { return d != x && x.mayHaveObserved(d) })
@@ -139,8 +135,7 @@ func (m *deletableRecord) writeExpiresWith(w, setter *operation) bool {
 	return !w.outcomeUnknown() && !inUnsyncedEpoch(w) && m.inSameOrEarlierGeneration(w, setter) && (m.rules.deletionWins || !slices.ContainsFunc(m.writes, removesExpiry))
 }
 
-// certainlyExpiredWrites returns the writes that set an expiry which had certainly taken effect by the time of the read
-// described by s.
+// certainlyExpiredWrites returns the writes whose expiry had certainly taken effect before the read s.
 func (m *deletableRecord) certainlyExpiredWrites(s observation) (some []*operation) {
 	for _, setter := range m.expirySetters {
 		if len(m.writes) > maxWritesForExpiryCheck || setter.expiryNanos >= s.readStart-m.maxClockSkew || !s.mustInclude(setter) || inUnsyncedEpoch(setter) {
@@ -154,8 +149,8 @@ func (m *deletableRecord) certainlyExpiredWrites(s observation) (some []*operati
 	return some
 }
 
-// withoutExpiredWrites returns a variant of the scenario f that also treats expired writes as deleted, because expired
-// data must not reappear. The parameter expired lists the writes whose expiries have taken effect.
+// withoutExpiredWrites extends scenario f so that expired writes count as deleted too. The expiries of expiredSetters
+// are known to have taken effect.
 func (m *deletableRecord) withoutExpiredWrites(f deletionScenario, expired []*operation) deletionScenario {
 	return func(w *operation) writeSurvival {
 		if w.Kind != workload.RemoveTag && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWithWrite(w, setter) }) {

@@ -57,11 +57,11 @@ func (j *checker) toLinearizabilityOp(o *operation) (porcupine.Operation, bool) 
 	op, alone := o.toPorcupineOp(), j.dependsOnLostEntry(o)
 	switch {
 	case o.isInBatch() && o.parentRequest.request.Outcome == measure.Refused:
-		if o.Kind == workload.ClaimHandle && o.Status == http.StatusConflict { // model this as a read: a batch gets 409 even if its own claimant already holds the handle
+		if o.Kind == workload.ClaimHandle && o.Status == http.StatusConflict { // a batch gets 409 whoever holds the handle, so model the refusal as a read of the holder
 			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.responseBody.handleHolder()}
 		}
 		return op, !alone
-	case o.isInBatch() && (alone || o.outcomeUnknown()): // the batch took effect exactly if its receipt tag is in the final state
+	case o.isInBatch() && (alone || o.outcomeUnknown()): // the response is missing or unreliable, so the final state shows whether the batch took effect
 		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.ClaimHandle {
 			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.requestBody.Claimant}
@@ -74,9 +74,8 @@ func (j *checker) toLinearizabilityOp(o *operation) (porcupine.Operation, bool) 
 	return op, true
 }
 
-// dependsOnLostEntry reports whether the response to an operation on a handle (unique name) depends on a log entry that
-// was lost with a region's disks. Such a loss is permitted only in a deployment with a witness (a voter without data),
-// where one region may accept claims without replicating them.
+// dependsOnLostEntry reports whether the response to a handle request relies on a log entry lost with a disk. Only
+// deployments with a witness permit such a loss, because the witness votes but stores no copy of the data.
 func (j *checker) dependsOnLostEntry(o *operation) bool {
 	if !j.finalState.HasWitness {
 		return false

@@ -10,10 +10,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkLedgers checks the ledgers, in which regions count what became of each event (I9). Every committed event must be
-// counted as live, merged, replaced, removed or lost. For each data class, the events committed during the run must be
-// at least those acknowledged, and at most those plus the writes of unknown outcome. Ledgers that were lost with disks
-// are skipped.
+// checkLedgers checks the ledgers, in which regions count what became of each write (I9). Every committed event must be
+// counted as live, merged, replaced, removed or lost. The number of committed events must also fit the writes in the
+// history. Ledgers that were lost with disks are skipped.
 func (j *checker) checkLedgers() {
 	for _, name := range j.finalState.Regions {
 		for _, row := range j.finalState.Ledgers[name] {
@@ -49,7 +48,7 @@ func (j *checker) eventCountBounds(class workload.DataClass) (low, high int64) {
 		}
 		if !o.mayHaveWritten() || o.succeeded() && (o.Kind == workload.ClaimHandle && o.Status != 201 || o.Kind == workload.ReleaseHandle && o.Status != 200) {
 			if class == workload.Handle {
-				high++ // even a read or a refusal may add an event: a new leader may first commit an earlier claim or release again
+				high++ // any handle request may make a new leader log the handle's state again
 			}
 			continue
 		}
@@ -61,19 +60,18 @@ func (j *checker) eventCountBounds(class workload.DataClass) (low, high int64) {
 		if class == workload.Prefs {
 			high += int64(max(len(jsonObjectFields(o.RequestBody))-1, 0))
 		}
-		if o.succeeded() && o.producesEvent() && !(class == workload.Handle && gone) { // a claim of a handle may have been counted in a lost ledger, so it cannot raise the minimum then
+		if o.succeeded() && o.producesEvent() && !(class == workload.Handle && gone) { // skip handles after a disk loss: the leader that counted the write may have lost its counts
 			low++
 		}
 	}
 	return low, high
 }
 
-// maxReservationAttempts is the assumed upper bound for how often one batch reserves a handle (unique name) and aborts
-// the reservation. Any batch may do so repeatedly, because it retries until its deadline.
+// maxReservationAttempts is the assumed limit on how often one batch retries reserving a handle (unique name).
 const maxReservationAttempts = 32
 
-// maxExtraEvents returns an upper bound for the log events of the data class that expiries, deletions and handle
-// reservations have caused, in addition to one event per client write.
+// maxExtraEvents returns the most log events of class that regions can have added beyond one per client write.
+// Expiries, deletions and handle reservations add such events.
 func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
 	logs := int64(len(j.finalState.Vector) + len(j.finalState.Regions))
 	for key, m := range j.writeIndex.deletableRecords {

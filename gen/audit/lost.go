@@ -20,8 +20,7 @@ type LostWrite struct {
 	Age time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
 }
 
-// findLostLogEnds returns the last surviving entry of each log of a past epoch that a disk loss may have truncated,
-// according to FinalState.LogMayBeTruncated.
+// findLostLogEnds returns the last surviving entry of each log that a disk loss may have truncated.
 func (j *checker) findLostLogEnds() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
@@ -34,9 +33,8 @@ func (j *checker) findLostLogEnds() crdt.Vector {
 	return lost
 }
 
-// inferLostLogEnds returns the last surviving entry of each log whose region lost its disks. It infers the loss from
-// the ledgers (the regions' event counts): a ledger is lost with the disks, and then counts fewer counter writes than
-// the log is known to contain. A log that ends for any other reason keeps its counts.
+// inferLostLogEnds returns the last surviving entry of each log whose region lost its disks. Only a disk loss resets a
+// region's write counts (its ledger). A count below the number of surviving writes therefore reveals the loss.
 func (j *checker) inferLostLogEnds() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
@@ -64,9 +62,8 @@ func (j *checker) inferLostLogEnds() crdt.Vector {
 	return lost
 }
 
-// findLogEndsAtRecovery considers the logs whose region lost its disks. For each, it returns the last entry that other
-// regions had shown to clients by the time the region recovered and began a new log. A restored backup may have brought
-// back more entries later.
+// findLogEndsAtRecovery returns how much of each lost log the peers had shown to clients when the log's region
+// recovered. A backup may bring back more entries later.
 func (j *checker) findLogEndsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
 	for log := range j.lostLogEnds {
@@ -96,9 +93,8 @@ func lastEpoch(v crdt.Vector, region string) (epoch uint32) {
 	return epoch
 }
 
-// discardRolledBackEntries corrects the history for restores that no peer noticed, after which a region reused the
-// sequence numbers of rolled-back log entries. It treats the outcome of the writes in those entries as unknown, and
-// removes the entries from the version vectors of responses.
+// discardRolledBackEntries corrects the history after an undetected restore, which makes a region reuse sequence
+// numbers. Rolled-back writes get an unknown outcome, and their log entries are removed from all version vectors.
 func discardRolledBackEntries(ops []*operation, state *FinalState) {
 	byLog := map[crdt.Origin][]*operation{} // for each log, the operations that its region served while writing that log
 	for _, o := range ops {
@@ -107,14 +103,14 @@ func discardRolledBackEntries(ops []*operation, state *FinalState) {
 		}
 	}
 	for log, responses := range byLog {
-		lastKept := uint64(math.MaxUint64) // the highest sequence number that no later response reveals as rolled back
+		lastKept := uint64(math.MaxUint64) // log entries above this sequence number are known to be rolled back
 		if log.Epoch == state.Epochs[log.Region] {
 			lastKept = state.Vector[log]
 		}
 		shown := lastSeqShownByPeers(ops, log)
 		later := slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.StartNanos, a.StartNanos) })
 		for _, o := range slices.SortedFunc(slices.Values(responses), func(a, b *operation) int { return cmp.Compare(b.EndNanos, a.EndNanos) }) {
-			for ; later[0].StartNanos > o.EndNanos; later = later[1:] { // later never becomes empty, because it contains the operation o, which starts before it ends
+			for ; later[0].StartNanos > o.EndNanos; later = later[1:] { // the slice never becomes empty, because the loop stops at o itself
 				lastKept = min(lastKept, max(later[0].maxLogSeqAtStart(), shown(later[0].StartNanos)))
 			}
 			o.discardEntriesAfter(log, lastKept)
@@ -122,7 +118,8 @@ func discardRolledBackEntries(ops []*operation, state *FinalState) {
 	}
 }
 
-// lastSeqShownByPeers returns a function that gives the last entry of log that other regions had shown before a given time.
+// lastSeqShownByPeers returns a lookup function. For a given time, it returns the highest sequence number of log that
+// any other region's response had covered.
 func lastSeqShownByPeers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.EndNanos, b.EndNanos) }) {
@@ -144,8 +141,8 @@ func (o *operation) maxLogSeqAtStart() uint64 {
 	return o.servingLogHead.seq
 }
 
-// discardEntriesAfter lowers the operation's version vectors so that they cover the log only up to the sequence number
-// lastKept. A discarded write with X-Ack: local gets an unknown outcome.
+// discardEntriesAfter removes the entries of log after lastKept from the operation's version vectors. If the operation
+// is itself a discarded write with X-Ack: local, its outcome becomes unknown.
 func (o *operation) discardEntriesAfter(log crdt.Origin, lastKept uint64) {
 	if o.servingLogHead.seq <= lastKept {
 		return

@@ -47,8 +47,8 @@ func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 	return t.operations, nil
 }
 
-// normalizeHandleResponses gives the batch's claims and releases of handles (unique names) the responses that they
-// would get as separate requests. In a refused batch, only the operation that caused the refusal gets a response.
+// normalizeHandleResponses gives each handle operation in a batch the response that it would get as a separate request.
+// In a refused batch, only the operation that caused the refusal gets a response.
 func (t *atomicRequest) normalizeHandleResponses() {
 	var refusal struct {
 		Line int

@@ -17,8 +17,8 @@ import (
 type operation struct {
 	*history.Record
 	responseVector         crdt.Vector // the version vector of the response; nil unless the operation succeeded
-	originalResponseVector crdt.Vector // the response's version vector before rolled-back entries were removed from it; nil if none were
-	servingLogHead         entryID     // the last entry of the serving region's log that the response covers; for a text edit, possibly after its own
+	originalResponseVector crdt.Vector // responseVector before it was corrected for a rollback; nil if uncorrected
+	servingLogHead         entryID     // the position of the serving region's own log in responseVector
 	expiryNanos            int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
 	expiresAt              time.Time   // the expiry that the write sets, as an absolute time; zero if there is none
 	mayBePastExpiry        bool        // whether the write may have arrived after its own expiry; see markWritesPastExpiry
@@ -79,12 +79,12 @@ func (o *operation) parseBodies() error {
 	if o.responseVector, err = crdt.ParseVector(o.responseBody.Vector); err != nil {
 		return err
 	}
-	for origin, seq := range o.responseVector { // find the serving region's newest log; a write skips empty logs, which cannot contain it
+	for origin, seq := range o.responseVector { // find the serving region's newest log; for a write, its newest non-empty log
 		if origin.Region == o.ServedBy && origin.Epoch >= o.servingLogHead.origin.Epoch && (seq > 0 || !o.producesEvent()) {
 			o.servingLogHead = entryID{origin, seq}
 		}
 	}
-	if o.mayHaveWritten() && o.servingLogHead.seq == 0 && o.producesEvent() && o.Expires == "" { // writes with an expiry are exempt: one that arrives after that time adds no log entry
+	if o.mayHaveWritten() && o.servingLogHead.seq == 0 && o.producesEvent() && o.Expires == "" { // an acknowledged write must be in the log, unless it arrived already expired
 		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.ServedBy, o.responseBody.Vector)
 	}
 	return nil

@@ -94,8 +94,7 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*FinalStat
 // ErrRegionsDiffer means that the regions have different version vectors or different state.
 var ErrRegionsDiffer = errors.New("the regions are not equal")
 
-// awaitConvergence waits until all regions have the same state, or until ConvergenceTimeout has passed since the time
-// begun.
+// awaitConvergence waits until all regions have the same state, or until ConvergenceTimeout has passed.
 func (a *stateReader) awaitConvergence(ctx context.Context, begun time.Time) (crdt.Vector, error) {
 	for {
 		v, err := a.commonVector()

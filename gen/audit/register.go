@@ -78,7 +78,7 @@ func (c *valueHistory) checkWriteMayShow(w *valueWrite, v observedValue) *mismat
 	if w.outcomeUnknown() {
 		return nil
 	}
-	replacing := (*valueWrite).isSet // only a later set overwrites a removal; after a second removal the value is still absent
+	replacing := (*valueWrite).isSet // a removal is superseded only by a write that sets a value
 	if w.setsValue {
 		replacing = anyWrite
 	}
@@ -100,9 +100,9 @@ func (w *valueWrite) describeValue() string {
 	return "nothing"
 }
 
-// checkAbsenceAllowed checks a register that a response shows as absent although no removal explains that. This is
-// correct only if the response's version vector covers no write that set the register. The parameter wrong is the
-// reason why a removal was ruled out, or nil.
+// checkAbsenceAllowed checks a value that a response omits although no removal explains that. The omission is correct
+// only if the response covers no write of the value. Otherwise it returns removalMismatch, or a new mismatch if that is
+// nil.
 func (c *valueHistory) checkAbsenceAllowed(v observedValue, wrong *mismatch) *mismatch {
 	for origin := range c.ackedWritesByLog {
 		if w := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isSet); w != nil {

@@ -13,9 +13,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// reservedHandles returns the handles (unique names) that are still reserved for a batch after ConvergenceTimeout. It
-// reads each handle from its leader. Such a read makes the leader resolve an abandoned reservation, so it must happen
-// before the final state is read.
+// reservedHandles returns the handles (unique names) that batches still reserve after ConvergenceTimeout. Call it
+// before reading the final state, because its reads make leaders resolve abandoned reservations.
 func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
 	left := a.handlesUsedByBatches()
 	if len(left) == 0 {

@@ -6,9 +6,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// deletionWinsScenarios returns the possible orderings of deletions and writes for a profile, a prefs object or a text.
-// In these classes, only writes that observed the latest deletion survive it. There is one scenario for each deletion
-// that may be the latest, one for an expiry, and one without any deletion.
+// deletionWinsScenarios returns the possible outcomes for a record whose deletion wins over concurrent writes. There is
+// one scenario for each deletion that may be the latest, one for an expiry, and one without a deletion.
 func (m *deletableRecord) deletionWinsScenarios(s observation) (fates []deletionScenario) {
 	latest := m.latestDeletions(s)
 	if !slices.ContainsFunc(latest, s.mustInclude) {
@@ -18,7 +17,7 @@ func (m *deletableRecord) deletionWinsScenarios(s observation) (fates []deletion
 		fates = append(fates, scenarioAfterDeletion(d))
 	}
 	ends := m.possiblyExpiredWrites(s)
-	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // drop the scenarios in which the record must have expired; scenarioAfterExpiry replaces them
+	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // these scenarios assume no expiry, so drop those in which the record must have expired
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
 	if len(ends) > 0 {
@@ -41,9 +40,8 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 	}
 }
 
-// scenarioAfterExpiry returns the scenario in which the record was last deleted by an expiry, not by a client. The
-// parameter ends lists the writes that may have set that expiry, and deletions lists the client deletions that
-// certainly took effect.
+// scenarioAfterExpiry returns the scenario in which the record was last deleted by an expiry. Any of setters may have
+// set that expiry. The client requests in deletions are known to have taken effect.
 func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) deletionScenario {
 	return func(w *operation) writeSurvival {
 		switch {

@@ -73,7 +73,7 @@ func (f *DetectionResult) runTestCase(t testCase, random *rand.Rand) error {
 	return nil
 }
 
-// tallyReport compares report with breaks, the names of the properties that should be violated, and updates the counts.
+// tallyReport counts the detections and false alarms in report, given the properties that should be violated.
 func (f *DetectionResult) tallyReport(breaks []string, report *Report) {
 	f.NumPlanted++
 	found, wrong := 0, ""

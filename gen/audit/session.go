@@ -50,9 +50,8 @@ func (j *checker) checkSessions() {
 	}
 }
 
-// resetAfterDiskLoss discards what the client has observed at the region that serves the operation o, if that region
-// has lost its disks since it last responded to the client. Such a region may serve older data while it is partitioned.
-// It must still honour a minimum version vector that the client sends.
+// resetAfterDiskLoss clears the client's earlier observations of the serving region if that region has since lost its
+// disks. Such a region may serve older data, unless the client sends a minimum version vector.
 func (j *checker) resetAfterDiskLoss(s *clientSession, o *operation) {
 	last, known := s.logHeadByRegion[o.ServedBy]
 	same := last.origin == o.servingLogHead.origin && o.servingLogHead.seq >= last.seq
@@ -132,8 +131,7 @@ func (j *checker) checkMonotonicReads(s *clientSession, o *operation) {
 	}
 }
 
-// checkReadReflects checks that the read o reflects every write that the version vector promised covers, whatever
-// vector the response itself carries.
+// checkReadReflects checks that read o shows every write that requiredVector covers.
 func (j *checker) checkReadReflects(p *Property, o *operation, promised crdt.Vector, what string) {
 	if f := j.checkRead(o, promised); f != nil && !f.showsUnsentWrite {
 		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.citedOps, o)...)

@@ -6,8 +6,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// StaleReads returns the reads that satisfy wanted and miss a write covered by the vector required, regardless of the
-// vectors in their responses.
+// StaleReads returns the reads that miss a write covered by the required version vector. It checks only the reads that
+// pass the filter wanted.
 func StaleReads(h *history.History, required crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
 	ops, err := parseHistory(h)
 	if err != nil {

@@ -28,9 +28,8 @@ type FinalState struct {
 	Ledgers    history.LedgersByRegion
 	Epochs     map[string]uint32 // the current epoch of each region
 
-	// LogMayBeTruncated reports whether a log may have lost its last entries with its region's disks, the only
-	// permitted cause of a lost write. If the function is nil, disk losses are inferred from the regions' event counts
-	// (Ledgers).
+	// LogMayBeTruncated reports whether a disk loss may have removed the last entries of a log. Nothing else may lose a
+	// write. If the function is nil, the checker infers disk losses from Ledgers.
 	LogMayBeTruncated func(crdt.Origin) bool
 
 	// HasWitness is true if the deployment has a witness (a voter without data). One of two regions may then accept

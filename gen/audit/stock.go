@@ -41,7 +41,7 @@ type StockLevel struct {
 type StockChecker struct {
 	Key          string
 	MayOversell  atomic.Bool // whether an undetected restore permits a region to sell units twice
-	MayLoseUnits bool        // whether faults permit units to vanish even if they were added as Durable
+	MayLoseUnits bool        // whether an injected fault permits the loss of acknowledged additions to the stock
 
 	mu           sync.Mutex
 	Added, Taken UnitsByOutcome

@@ -25,15 +25,13 @@ func observedTagsOrWords(a *responseBody) (map[string]observedValue, error) {
 	return views, nil
 }
 
-// checkAddWins checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
-// observed.
+// checkAddWins checks the add-wins rule for a tag or a word: it is present unless removals observed all its additions.
 func (c *valueHistory) checkAddWins(v observedValue) *mismatch {
 	if v.present {
 		return c.checkPresenceAllowed(v)
 	}
 	for origin := range c.ackedWritesByLog {
-		// Of each log's additions that the response must reflect, only the last matters, because it supersedes the
-		// earlier ones.
+		// Check only the last addition from each log, because it supersedes the earlier ones.
 		if add := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isSet); add != nil && !c.mayBeRemoved(add, v) {
 			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", citedOps: []*operation{add.operation}}
 		}
@@ -73,7 +71,7 @@ func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 	return wrong
 }
 
-// findRemovalOf returns a removal that observed the write add and that the response must reflect, or nil.
+// findRemovalOf returns a removal that must have undone the given addition in this response, or nil.
 func (c *valueHistory) findRemovalOf(add *valueWrite, v observedValue) *valueWrite {
 	for origin := range c.ackedWritesByLog {
 		if r := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isRemoval); r != nil && r.mustHaveSeen(add) {
@@ -83,8 +81,7 @@ func (c *valueHistory) findRemovalOf(add *valueWrite, v observedValue) *valueWri
 	return nil
 }
 
-// mayBeRemoved reports whether a removal that was sent before the response may have observed, and so undone, the write
-// add.
+// mayBeRemoved reports whether a removal may have undone the given addition before the response.
 func (c *valueHistory) mayBeRemoved(add *valueWrite, v observedValue) bool {
 	return slices.ContainsFunc(c.writes, func(r *valueWrite) bool {
 		return !r.setsValue && r.StartNanos < v.writesSentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add))

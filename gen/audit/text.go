@@ -14,7 +14,7 @@ func indexTextEdit(all *writeIndex, o *operation) {
 }
 
 // checkTextVersions checks that responses with the same version show the same text, and that no two words ever swap
-// places. It skips the texts in wrong, which were already reported.
+// places. It skips the texts in alreadyReported.
 func (j *checker) checkTextVersions(wrong map[valueID]bool) {
 	versions, order := map[valueID]*operation{}, j.finalState.wordPositions()
 	for _, o := range j.ops {

@@ -42,8 +42,8 @@ func (all *writeIndex) checkResponse(key valueID, a *responseBody, s observation
 	return checkRecordValues(rulesOf(key.class), all.byRecord[key], a, s)
 }
 
-// checkRecordValues checks every value (such as a tag or field) that was ever written to a record, including those
-// absent from the response. A mismatch that only shows a write too early is returned only if there is no other.
+// checkRecordValues checks a response against the history of each of the record's values, such as its tags or fields.
+// If several values mismatch, a write that is visible too early has the lowest priority.
 func checkRecordValues(rules dataClassRules, members []*valueHistory, a *responseBody, s observation) (worst *mismatch) {
 	views, err := rules.observedValues(a)
 	if err != nil {

@@ -63,7 +63,7 @@ func parseTestCases(text string) (all []testCase) {
 		}
 		for i, l := range story {
 			for n, v := range l.variants {
-				if n > 0 || i == 0 { // add the case in which every request has its default response only once
+				if n > 0 || i == 0 { // alternative 0 is the unmodified history for every line, so add it only once
 					all = append(all, testCase{story, i, v})
 				}
 			}
@@ -126,7 +126,7 @@ func (sc *fixture) addOperation(words []string, response string) error {
 	} else {
 		r.RequestBody = json.RawMessage(words[4])
 		var edit struct{ Taken string }
-		_ = json.Unmarshal(r.RequestBody, &edit) // only text edits have the member Taken; other bodies may not even be JSON objects
+		_ = json.Unmarshal(r.RequestBody, &edit) // ignore the error: only the body of a text edit needs to parse
 		r.DeletedText = edit.Taken
 	}
 	if response != "" {

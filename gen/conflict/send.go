@@ -68,8 +68,8 @@ func (c *Runner) sendPair(s *SentPair) {
 	second.Wait()
 }
 
-// sendWrite sends the pair's first (side 0) or second (side 1) write, and returns the version vector of the response. The
-// region must first have applied the version vector in the parameter seen, if it is not empty.
+// sendWrite sends the pair's first (side 0) or second (side 1) write, and returns the version vector of the response.
+// If minVector is not empty, the region waits until it has applied that vector.
 func (c *Runner) sendWrite(s *SentPair, side int, seen string) (vector string) {
 	kind, request := c.cfg.Class.BuildWrite(s.Pair.Key, s.Pair.writePayload(side))
 	request.MinVector = seen

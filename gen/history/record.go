@@ -27,7 +27,7 @@ type Record struct {
 	Class       workload.DataClass   `json:"class"`
 	Key         string               `json:"key"`
 	Kind        workload.OpKind      `json:"op"`
-	RequestBody json.RawMessage      `json:"arg,omitempty"`     // request body; for the release of a handle (unique name), which has no body, the claimant as JSON
+	RequestBody json.RawMessage      `json:"arg,omitempty"`     // request body; for a handle release, the claimant as JSON
 	BatchLines  []workload.BatchLine `json:"lines,omitempty"`   // the individual operations of an atomic batch or a multi-record read; see SplitBatch
 	DeletedText string               `json:"taken,omitempty"`   // words that a text edit deleted
 	MinVector   string               `json:"min,omitempty"`     // X-Min-Version-Vector header

@@ -35,7 +35,7 @@ type Writer struct {
 	fullChunks    chan []byte // buffers of history lines that wait to be written to disk
 	freeChunks    chan []byte // buffers that have been written to disk and can be reused
 	writeFailed   chan struct{}
-	err           error // first write error; valid once failed is closed
+	err           error // first write error; valid once writeFailed is closed
 	writeLoopDone sync.WaitGroup
 }
 

@@ -22,9 +22,8 @@ func Check(history []porcupine.Operation, timeout time.Duration) porcupine.Check
 }
 
 const (
-	// maxExtraPendingRequests is the width of the beam search. Each candidate linearization assumes that some requests
-	// without a response took effect. A candidate may assume this many more than the best one: enough for one release
-	// and one claim.
+	// maxExtraPendingRequests is the width of the beam search. It limits how many more requests of unknown outcome a
+	// candidate may rely on than the best candidate does. Two allows for one release and one claim.
 	maxExtraPendingRequests = 2
 	// maxSearchStates limits the states that the beam search explores each time an operation returns.
 	maxSearchStates = 10_000
@@ -34,12 +33,12 @@ const (
 // promising of the partial linearizations that are valid so far.
 type beamSearch struct {
 	runningOps           [64]*porcupine.Operation // operations that have been called and will return later
-	pendingRequestCounts map[Request]int          // for each distinct request, how many of its calls so far never get a response
+	pendingRequestCounts map[Request]int          // the number of calls with an unknown outcome so far, by request
 	candidates           candidateLinearizations
 }
 
-// candidateLinearizations holds the partial linearizations under consideration. It maps the end state of each to the shortest list of
-// pending requests (those without a response) that must have taken effect to reach that state.
+// candidateLinearizations holds partial linearizations, keyed by their end state. Each value lists the requests of
+// unknown outcome that the linearization assumes took effect.
 type candidateLinearizations map[searchState][]Request
 
 // searchState is the state at the end of a partial linearization.
@@ -118,8 +117,8 @@ func (s *beamSearch) handleReturn(i int, deadline time.Time) {
 	s.candidates, s.runningOps[i] = done, nil
 }
 
-// addIfShorter records a candidate linearization that reaches state p by using the given pending requests. It does nothing and
-// returns false if a known candidate reaches that state with no more pending requests.
+// addIfShorter adds a candidate linearization that ends in state p, and reports whether it did. It replaces an existing
+// candidate only if the new one relies on fewer requests of unknown outcome.
 func (o candidateLinearizations) addIfShorter(p searchState, used []Request) bool {
 	if best, known := o[p]; known && len(best) <= len(used) {
 		return false
@@ -142,9 +141,8 @@ func (s *beamSearch) linearizeNoOps(p searchState) searchState {
 	return p
 }
 
-// linearizeOp appends running operation i to the partial linearization that ends in state p. If its response requires a
-// different holder of the handle, pending requests (those without a response) are linearized first. It returns the new
-// state, all pending requests used, and whether it succeeded.
+// linearizeOp appends running operation i to a partial linearization, and reports whether that is possible. It may
+// first insert requests of unknown outcome to explain the operation's response. These are added to assumedRequests.
 func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchState, []Request, bool) {
 	if s.runningOps[i] == nil || p.linearizedOpsMask&(1<<i) != 0 {
 		return p, nil, false
@@ -161,8 +159,8 @@ func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchSt
 	return p, nil, false
 }
 
-// appendReleaseAndClaim explains a change of a handle's holder by requests that got no response. It appends the old holder's release
-// and the new holder's claim to the list used. It returns false if the history has no such request left.
+// appendReleaseAndClaim appends the release and the claim that move a handle from one holder to another. It returns
+// false unless the history has such requests with an unknown outcome left.
 func (s *beamSearch) appendReleaseAndClaim(from, to string, used []Request) ([]Request, bool) {
 	for _, q := range []Request{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {

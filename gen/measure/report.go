@@ -59,9 +59,8 @@ const (
 	maxSendDelay       = 50 * time.Millisecond
 )
 
-// WasRateSustained reports whether the service kept up with the offered rate. Nearly all operations must have succeeded,
-// and the generator must never have reached its limit on requests in flight. At most one second's worth of operations
-// may have been outstanding at the end, because late responses also count as successes.
+// WasRateSustained reports whether the service kept up with the offered rate. Nearly all operations must have
+// succeeded, and none may have waited for a free sender. At most one second of load may be outstanding at the end.
 func (r *Report) WasRateSustained() bool {
 	return r.Total.SuccessesPerSecond >= minSuccessFraction*r.OfferedRate &&
 		r.Pacing.OpsDelayedBySaturation == 0 && float64(r.Pacing.InFlightAtEnd) <= max(r.OfferedRate, 1)

@@ -53,9 +53,9 @@ type BatchSpec struct {
 	UniqueTag        string // tag that the batch adds to its record group's tag set, to show that this batch took effect
 	CounterIncrement int64  // positive amount that the batch adds to its record group's counter
 	UserToDelete     string // optional user whose account the batch deletes and whose handles (unique names) it releases
-	UserToCreate     string // optional user whose account the batch creates and whose handles it claims; not UserToDelete
-	// ClaimsUniqueHandle makes the batch also claim a handle (unique name) of its own, which is never released. That
-	// keeps a router's retry from applying the batch twice.
+	UserToCreate     string // optional user whose account the batch creates and whose handles it claims; must differ from UserToDelete
+	// ClaimsUniqueHandle makes the batch also claim a name that is never released. If a router retries the batch, the
+	// second claim fails, so the batch cannot apply twice.
 	ClaimsUniqueHandle bool
 	EditsText          bool // whether the batch also edits a text; a region refuses that until it has synced with its peers
 	MustFail           bool // whether the batch ends with a write whose If-Match always fails, aborting the batch
@@ -88,8 +88,8 @@ func (d BatchSpec) BuildOp() Op {
 	return op
 }
 
-// batchLinesForUser returns the batch operations that create or delete a user. They apply op (a claim or release) to each of
-// the user's handles, and end with the given write to the user's account. It returns nil if user is empty.
+// batchLinesForUser returns the batch lines that claim or release each of a user's handles, followed by the write to
+// the user's account. It returns nil if user is empty.
 func (c RecordGroupKey) batchLinesForUser(user, op string, account BatchLine) (lines []BatchLine) {
 	if user == "" {
 		return nil

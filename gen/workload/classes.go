@@ -76,7 +76,7 @@ const (
 	maxIncrement              = 10 // largest amount of one counter increment or decrement
 	distinctTagsAndFields     = 32 // number of distinct tags, and of distinct field names in preferences records
 	claimantCount             = 100
-	claimantCountWithReleases = 3 // number of users competing for handles if Config.ReleaseHandles is set; few, so that releases often succeed
+	claimantCountWithReleases = 3 // number of users who claim and release handles; small, because only the holder's release succeeds
 )
 
 func (w *Workload) fillRandomHandleWrite(op *Op) {

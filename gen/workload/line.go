@@ -65,9 +65,8 @@ func newMultiRecordOp(kind OpKind, c RecordGroupKey, lines []BatchLine) Op {
 	return op
 }
 
-// CombineResponseLines converts the newline-delimited response to a multi-record request into one JSON object. For an atomic
-// batch it returns the last line, whose version vector includes all the batch's writes. For a read it returns an object
-// with all lines in the array "lines".
+// CombineResponseLines converts an NDJSON response into one JSON object. For a batch it returns the last line, whose
+// version vector covers all the writes. For a read it returns all lines in the array "lines".
 func CombineResponseLines(kind OpKind, status int, body []byte) (int, []byte) {
 	switch {
 	case kind == Read && status == http.StatusNotFound: // an older server without POST /read responds 404; count that as unavailable

@@ -25,8 +25,8 @@ type Op struct {
 	expiryAlignment    time.Duration // if not 0, the record expires at the next multiple of this duration
 	ttl                time.Duration // if not 0, the record expires this long after the request is sent
 
-	// BatchLines holds the individual operations of an atomic batch or a multi-record read. If it is set, Class and Key name
-	// the tag set that records which batches took effect; see RecordGroupKey.
+	// BatchLines holds the individual operations of an atomic batch or a multi-record read. Class and Key then identify
+	// the tag set of the RecordGroupKey.
 	BatchLines []BatchLine
 	batch      *BatchSpec // the description from which an atomic batch was built; nil for other operations
 

@@ -18,8 +18,8 @@ func SplitWords(text string) []string {
 	return words
 }
 
-// fillRandomTextEdit makes op insert a random word at the start or end of a text. One edit in four is flagged to replace
-// existing words instead; see NeedsCurrentText.
+// fillRandomTextEdit makes op insert a random word at the start or end of a text. One edit in four replaces existing
+// words instead.
 func (w *Workload) fillRandomTextEdit(op *Op) {
 	at := [2]int{0, request.End}[w.rand.IntN(2)]
 	op.Kind, op.InsertedWord = SpliceText, fmt.Sprintf("%012x ", w.rand.Uint64()>>16)

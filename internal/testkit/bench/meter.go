@@ -16,7 +16,7 @@ type CPUMeter struct {
 	processCPU, postgresCPU time.Duration // the CPU time of this process and of the backend in the timed parts
 }
 
-// NewCPUMeter starts the timed part of a benchmark. The parameter backend is the process ID of a Postgres backend, or 0.
+// NewCPUMeter starts the timed part of a benchmark. If postgresPID is not 0, that process is measured too.
 func NewCPUMeter(b *testing.B, backend int) *CPUMeter {
 	m := &CPUMeter{b: b, postgresPID: backend}
 	b.ResetTimer()

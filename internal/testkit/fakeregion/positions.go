@@ -45,10 +45,10 @@ func (r *Region) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, 
 // WaitAppliedBy returns at once, because the fake region does not track what peers have applied.
 func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { return nil }
 
-// CanSettle always returns true.
+// CanSettle returns true: the fake region can always commit or abort a batch's reservations.
 func (*Region) CanSettle() bool { return true }
 
-// FullyRemoved always returns false.
+// FullyRemoved returns false: the fake region's peers are never removed.
 func (*Region) FullyRemoved(string) bool { return false }
 
 // NumWaitCalls returns how many calls so far have begun to wait for a version vector to be applied or stored.
@@ -83,10 +83,10 @@ func (r *Region) PeersWithout(region.FeatureCheck) []string {
 // WhyCannotOwnHandles always returns "", because the fake region is always the leader for its handles (unique names).
 func (r *Region) WhyCannotOwnHandles() string { return "" }
 
-// Isolated always returns false.
+// Isolated returns false: the fake region never considers itself cut off from its peers.
 func (r *Region) Isolated() bool { return false }
 
-// TopologyMismatch always returns "".
+// TopologyMismatch returns "": the fake region always agrees with its peers about the topology.
 func (r *Region) TopologyMismatch() string { return "" }
 
 // NumRegistered returns Faults.NumRegisteredPeers.

@@ -96,7 +96,7 @@ func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bo
 	return nil, false, r.faults.ReadError
 }
 
-// Count always fails.
+// Count returns an error: the fake region cannot count a person's records.
 func (*Region) Count(context.Context, region.Subject) (region.MatchCounts, error) {
 	return region.MatchCounts{}, region.ErrUnavailable
 }
@@ -134,7 +134,7 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 	}, nil
 }
 
-// UnnormalizedHandleNames returns the stored handles that normalize to folded but are spelled differently.
+// UnnormalizedHandleNames returns the stored handles that are other spellings of normalizedName.
 func (r *Region) UnnormalizedHandleNames(folded string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

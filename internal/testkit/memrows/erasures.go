@@ -10,9 +10,8 @@ import (
 
 type erasureClass struct{}
 
-// convergentState returns the part of an erasure request that must be equal in all regions. It omits the list of
-// regions that have finished, because a restored region ignores its own name in that list. It sorts the keys to erase,
-// as a merge does.
+// convergentState returns the part of an erasure request that must be equal in all regions, with its keys sorted. It
+// omits the list of finished regions, which may differ after a restore.
 func (erasureClass) convergentState(row state.Row) any {
 	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), AffectedEntries: row.Erasure.AffectedEntries}
 }
@@ -54,7 +53,7 @@ func (r Rows) RowsOfClass(class region.Class) (rows []state.Row) {
 // IsReleasedHandle reports whether row is the tombstone of a released handle.
 func IsReleasedHandle(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
-// InAnySpan reports whether the string text lies in one of the key ranges in spans.
+// InAnyKeyRange reports whether key lies in one of ranges.
 func InAnySpan(spans []region.KeyRange, text string) bool {
 	return slices.ContainsFunc(spans, func(s region.KeyRange) bool { return s.From <= text && text < s.Below })
 }

@@ -84,7 +84,7 @@ func (r Rows) MemberNames(ref region.Ref) (names []string) {
 	return names
 }
 
-// FirstMembers implements state.MemberLister.
+// FirstMembers returns the first tags, fields or text runs of each record, up to the record's limit.
 func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
 	for ref, n := range most {
@@ -111,8 +111,8 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 	return fields, nil
 }
 
-// loadLifecycles loads the tombstones and expiries of the records in a transaction's read set. It also adds to the read
-// set the tags and fields that the transaction needs but cannot name in advance.
+// loadLifecycles loads the tombstones and expiries of the records in a transaction's read set. It also looks up the
+// tags and fields that operations on whole records need.
 func (r Rows) loadLifecycles(rows *state.Rows) {
 	_ = rows.ResolveMembers(r) // listing in-memory rows cannot fail
 	for _, swept := range rows.Sweep.Ranges {

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// List is the in-memory equivalent of store.Store.List. The parameter at becomes the page's version vector.
+// List is the in-memory equivalent of store.Store.List. The page carries the given version vector.
 func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	page, skipped := region.Page{Vector: at}, 0
 	for _, key := range r.keysInRange(of) {
@@ -58,7 +58,7 @@ func (r Rows) keysInRange(of region.Range) (keys []string) {
 	return slices.Compact(keys)
 }
 
-// Read is the in-memory equivalent of store.Store.Read. The parameter at becomes the page's version vector.
+// Read is the in-memory equivalent of store.Store.Read. The page carries the given version vector.
 func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page {
 	page := region.Page{Vector: at}
 	for _, ref := range refs {

@@ -40,11 +40,10 @@ type dataClass interface {
 	emitChanges(rows *state.Rows, put changeRecorder)
 	// convergentState returns the part of row that must be equal in all regions (I7).
 	convergentState(row state.Row) any
-	// responseField returns the field that the row contributes to a read of its record; callers omit a Null field. The
-	// result exists reports whether the row makes the record count as existing.
+	// responseField returns the row's part of a read response, and whether the row makes its record exist. Callers omit
+	// a Null field.
 	responseField(row state.Row) (part region.Field, exists bool)
-	// originsOfLiveEvents returns the originating log of each write whose effect is still in the row, for the
-	// accounting of events (I9).
+	// originsOfLiveEvents returns the source log of each write that is still visible in the row (I9).
 	originsOfLiveEvents(row state.Row) []crdt.Origin
 }
 
@@ -108,9 +107,8 @@ func (r Rows) where(match func(RowID) bool) (rows []state.Row) {
 	return rows
 }
 
-// FormatForComparison formats, in order, the rows that must be equal in regions with the same version vector (I7).
-// Tombstones are omitted. Each prefs object gets an extra line, because it exists even if all of its fields were
-// removed.
+// FormatForComparison formats the rows that must be equal in regions with the same version vector (I7). It omits
+// tombstones. An extra line shows that a prefs object exists, even if it has no fields.
 func (r Rows) FormatForComparison() (shown []string) {
 	rows := r.Sorted()
 	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.MinFormat() >= format.Erasure

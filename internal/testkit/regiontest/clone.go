@@ -9,9 +9,8 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 )
 
-// StartClone starts a second instance of the named region from the database and stream that DumpDatabase copied, and
-// waits until it is ready. The clone listens on addresses that its peers do not know. It can reach them unless cut is
-// true.
+// StartClone starts a second instance of the named region from the copy that DumpDatabase made, and waits until it is
+// ready. Peers cannot connect to the clone. The clone can connect to them unless partitioned is true.
 func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 	t.Helper()
 	topo := *w.Topology

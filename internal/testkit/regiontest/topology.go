@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// WithoutRegion returns a copy of the topology without the region named by gone. The region named by successor takes
-// over its shards of handles (unique names).
+// TopologyWithoutRegion returns a copy of the topology without the removed region. The successor region takes over its
+// shards of handles (unique names).
 func WithoutRegion(t testing.TB, full *topology.Topology, gone, successor string) *topology.Topology {
 	t.Helper()
 	topo := *full

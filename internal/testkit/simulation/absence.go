@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// forceSnapshotInstall partitions the given region until its peers have dropped log entries that it lacks, so that it
-// must install a snapshot. Beforehand it removes all fields of some prefs objects, so that the snapshot meets
-// tombstones that only some regions have garbage-collected.
+// forceSnapshotInstall partitions a region until its peers have trimmed their logs, so that it must install a snapshot.
+// It first removes some fields, so that the installation has to handle tombstones.
 func (g *scheduleGenerator) forceSnapshotInstall(at string) {
 	g.addStep("heal")
 	for _, value := range []string{"v", "null"} {
@@ -29,8 +28,7 @@ func (g *scheduleGenerator) forceSnapshotInstall(at string) {
 	g.addStep("heal")
 }
 
-// collectTextGarbage deletes words of a text and waits until all regions have garbage-collected them. A backup may
-// still contain them.
+// collectTextGarbage deletes words of a text and waits until all regions have garbage-collected them.
 func (g *scheduleGenerator) collectTextGarbage() {
 	for range 6 {
 		g.addStep("ask %d %s splice t %d 1 x", g.IntN(3), g.pick(g.regions...), g.IntN(4))
@@ -39,9 +37,8 @@ func (g *scheduleGenerator) collectTextGarbage() {
 	g.now += 150 * time.Second
 }
 
-// forceHandleFailover partitions a region so that other regions take over the leadership of its handles (unique names).
-// Usually the victim region then loses its disks. As soon as the victim votes again, one of its peers is partitioned,
-// although that peer may hold the only copy of the latest claims.
+// forceHandleFailover partitions a leader of handles (unique names), so that other regions take over. It then usually
+// destroys one region's disks and partitions another region. Together these two may hold all copies of a claim.
 func (g *scheduleGenerator) forceHandleFailover() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	home := owners[len(owners)-1]

@@ -13,24 +13,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// permittedAnomalies records the faults after which docs/guarantees.md suspends a guarantee, and the facts needed to
-// limit each exception.
+// permittedAnomalies records the injected faults that suspend a guarantee, so that the checks can allow for them.
 type permittedAnomalies struct {
 	lostLogs                 map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
 	entryChecksums           map[region.Position]region.Checksum
 	commitTimes              map[region.Position]time.Time
 	seqReuses                map[crdt.Origin][]seqReuse
-	logEndsBeforeRestore     []region.Position // for each log that a restored backup has extended, the last entry that any region had before
+	logEndsBeforeRestore     []region.Position // where each log ended before a backup brought back its lost entries
 	singleRegionLogHeads     crdt.Vector       // the last entry of each log that was written while the deployment had only one region
 	deletionPositions        map[region.Ref][]region.Position
-	recordsAllowedToDiverge  map[region.Ref]bool        // the records that a region wrote after an undetected restore had rolled back their deletion
+	recordsAllowedToDiverge  map[region.Ref]bool        // the records that were written after an undetected restore undid their deletion
 	keysWithFutureStamps     map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
 	observersOfDestroyedLogs map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
 	lastMachineRestore       time.Time                  // the time of the last restore of a whole machine
 	forceRemovedRegions      map[string]removalPeriod   // the regions that an operator has force-removed
 	skipHandleChecks         bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
 	stockMayBeFrozen         bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
-	startedWithStaleStream   bool                       // whether a region started before its NATS stream held its current log; it may then withhold its stock from sale
+	startedWithStaleStream   bool                       // whether a region started with an outdated NATS stream, and so could not rule out a rollback
 	maxSkew                  time.Duration              // the largest injected clock skew
 	maxRTT                   time.Duration              // the longest injected round-trip time
 }
@@ -65,17 +64,16 @@ func (w *World) wasDeregistered(name string) bool {
 	return false
 }
 
-// justReregistered reports whether this region resumed retaining log entries for the peer within the last second. A
-// deletion of entries that was already running may then rightly drop some that the peer needs.
+// justReregistered reports whether this region resumed retaining its log for peer within the last second. Log trimming
+// that began earlier may still drop entries that the peer needs.
 func (d *database) justReregistered(peer string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.reregisteredAt[peer]) < time.Second
 }
 
-// noteUnsafeRecovery relaxes the checks if a region is unreachable shortly after a machine restore or a stock freeze. A
-// restored machine may then grant handles (unique names) without knowing its earlier grants. A freeze deletes the
-// region's election vote, and the region may fail to recover the vote from its peers.
+// relaxChecksIfRecoveryBlocked relaxes the checks if a recovering region may be unable to reach its peers. A restored
+// machine needs them to learn which handles it granted. A region that deleted its vote needs them to recover the vote.
 func (w *World) noteUnsafeRecovery() {
 	recent := func(t time.Time) bool { return !t.IsZero() && time.Since(t) <= 15*time.Second }
 	w.skipHandleChecks = w.skipHandleChecks || recent(w.lastMachineRestore) && w.anyRegionUnreachable()
@@ -110,17 +108,16 @@ func (w *World) anyRanWithoutPeers() bool {
 	return false
 }
 
-// lacksQuorum reports whether the given region cannot serve handles (unique names) until an operator force-removes the
-// lost regions. That is so if too few voters remain, or if no remaining voter has all claims and releases. The first
-// election needs every voter.
+// lacksQuorum reports whether permanently lost regions prevent the given region from serving handles (unique names).
+// Either too few voters remain, or no remaining voter has all the data. The first election needs every voter.
 func (w *World) lacksQuorum(at string) bool {
-	lost := len(w.regions()) < len(parseTopologyArgs(w.latestTopologyArgs).Regions) // a region whose election vote was deleted may be unable to recover it while another region is lost
+	lost := len(w.regions()) < len(parseTopologyArgs(w.latestTopologyArgs).Regions) // whether any region is permanently lost
 	runs := func(name string) bool {
 		return w.machine(name).runningProcess != nil && !(lost && w.machine(name).mayHaveLostVote)
 	}
 	latest := w.latestLeaderAssignment(runs)
-	known := cmp.Or(w.machines[at].database.currentTables().vote.Assignment, latest)                            // fall back to the other voters' assignment if a stock freeze has deleted this region's vote
-	if lost && known.HasLeaders() && known.TopologyGeneration < parseTopologyGeneration(w.latestTopologyArgs) { // adopting a new topology generation needs every region in topology.yaml, including the lost one
+	known := cmp.Or(w.machines[at].database.currentTables().vote.Assignment, latest)                            // if this region has no stored vote, use the leaders that the other voters know
+	if lost && known.HasLeaders() && known.TopologyGeneration < parseTopologyGeneration(w.latestTopologyArgs) { // the pending topology change cannot finish without the lost region
 		return true
 	}
 	return !runs(at) || known.HasLeaders() && !(known.IsChosen(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))
@@ -175,8 +172,7 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	m := w.machines[r.ServedBy]
 	for log, seq := range sent {
 		removed := !slices.Contains(w.regions(), log.Region) && !w.machine(log.Region).decommissioned
-		// A region may ignore the parts of a minimum version vector that only a de-registered or force-removed peer
-		// could supply, so the checker must not require them.
+		// A region does not wait for entries that only a removed or de-registered peer could supply.
 		if m != nil && (removed || m.database.everDeregisteredPeers[log.Region] || w.lostLogs[log] && len(m.database.everDeregisteredPeers)+len(w.forceRemovedRegions) > 0) {
 			sent[log] = min(seq, seen[log])
 		}
@@ -185,8 +181,7 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 	return is
 }
 
-// trimClientVectors lowers each client's vector to the surviving entries of truncated logs, whose sequence numbers may
-// be reused.
+// trimClientVectors removes lost log entries from each client's version vector. Their sequence numbers may be reused.
 func (w *World) trimClientVectors() {
 	left, known := crdt.Vector{}, crdt.Vector{} // the entries applied by any region, and those applied by the current members
 	for name, m := range w.machines {
@@ -204,7 +199,7 @@ func (w *World) trimClientVectors() {
 				c.seenVector[log] = min(seq, left[log])
 			}
 			if w.lostLogs[log] && len(w.forceRemovedRegions) > 0 && w.machines[log.Region].database.logHead().Origin == log && slices.Contains(w.regions(), log.Region) {
-				c.seenVector[log] = min(seq, known[log]) // the region reuses this log's sequence numbers, because all peers that knew the log were force-removed
+				c.seenVector[log] = min(seq, known[log]) // no remaining peer knows the lost entries, so the region reuses their sequence numbers
 			}
 			if _, given := w.forceRemovedRegions[log.Region]; (given || !w.isKnownToAnyMember(log.Region)) && known[log] == 0 {
 				delete(c.seenVector, log) // no remaining region is required to know this log
@@ -213,8 +208,7 @@ func (w *World) trimClientVectors() {
 	}
 }
 
-// isKnownToAnyMember reports whether a current member must still know that the named region existed: the member's
-// topology.yaml once listed the region, and the member has not lost its disks since.
+// isKnownToAnyMember reports whether any current member remembers the named region from a topology.yaml.
 func (w *World) isKnownToAnyMember(name string) bool {
 	return slices.ContainsFunc(w.regions(), func(other string) bool { return slices.Contains(w.machine(other).knownRegions, name) })
 }

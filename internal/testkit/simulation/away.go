@@ -9,9 +9,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// LongOutageSchedule returns a schedule in which one region is down or partitioned for a long time. The other regions
-// may restart or stall meanwhile, and must still do the garbage collection that does not need the absent region. After
-// that region returns, all expired records must be deleted.
+// LongOutageSchedule returns a schedule in which one region is unreachable for a long time. Meanwhile the others must
+// keep collecting their local garbage. Once the region returns, all expired records must be deleted.
 func LongOutageSchedule(seed uint64) []Step {
 	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, recordClasses: workload.ClassNames(workload.MergeableClasses())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
@@ -38,7 +37,7 @@ func LongOutageSchedule(seed uint64) []Step {
 	return g.steps
 }
 
-// startRegions starts all regions. The words in more are appended to the description of topology.yaml.
+// startRegions starts all regions, with extraTopologyArgs appended to the arguments that describe their topology.
 func (g *deletionGenerator) startRegions(more ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {

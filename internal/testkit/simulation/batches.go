@@ -62,8 +62,7 @@ func (g *electionGenerator) addBatchRequests(n int) {
 	}
 }
 
-// randomBatch returns a random atomic batch in schedule syntax. If names is true, the batch opens or closes a user
-// account, and so claims or releases handles (unique names).
+// randomBatch returns a random atomic batch in schedule syntax. If withHandles is true, it claims or releases handles.
 func (g *electionGenerator) randomBatch(names bool) string {
 	words := []string{"batch", string(g.batchGroup), fmt.Sprint("r", g.nextID)}
 	closes, opens := "", g.pick(workload.BatchUserNames()...)
@@ -110,8 +109,8 @@ func (g *electionGenerator) addFaultDuringBatch() {
 	g.repairOrRemoveVictim()
 }
 
-// contendForHandles schedules competing requests for the handles (unique names) of user. Some come immediately, and
-// some after an interrupted batch may have kept the handles reserved for a long time.
+// contendForHandles schedules competing requests for the handles (unique names) of user, both at once and after a
+// delay.
 func (g *electionGenerator) contendForHandles(user string) {
 	for _, longest := range []int{300, 3000, 20000} {
 		g.pauseRandomly(longest)

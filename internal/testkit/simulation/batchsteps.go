@@ -86,8 +86,8 @@ type handleDecision struct {
 	stamp crdt.Stamp
 }
 
-// batchTriggerEvents returns the two-phase commit steps in the log entry, named as the schedule command "when" names
-// them: "reserves" when a leader reserves a handle, "gives" when the coordinator commits, and "yields" when it aborts.
+// batchTriggerEvents returns a trigger event for each step of a two-phase commit in the log entry. The events are
+// "reserves" (prepare), "gives" (commit) and "yields" (abort).
 func (w *World) batchTriggerEvents(e *region.Entry) (taken []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {

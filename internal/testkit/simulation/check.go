@@ -33,12 +33,12 @@ func (w *World) checkAvailability() error {
 		}
 		write := "incr a 1 peer"
 		if len(w.regions()) == 1 {
-			write = "incr a 1" // omit X-Ack: peer, because there is no peer to store the write
+			write = "incr a 1" // a lone region cannot wait for a peer's acknowledgement
 		}
 		if err := w.retryUntilServed("last", name, write); err != nil {
 			return err
 		}
-		if len(w.regions()) > 1 || len(parseTopologyArgs(w.latestTopologyArgs).Regions) == 1 { // a region refuses text edits until it has synced with a peer
+		if len(w.regions()) > 1 || len(parseTopologyArgs(w.latestTopologyArgs).Regions) == 1 { // skip text edits if all peers are lost: a region may refuse edits until it has synced with a peer
 			if err := w.retryUntilServed("last", name, "splice t 0 0 last"); err != nil {
 				return err
 			}

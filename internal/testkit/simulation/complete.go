@@ -26,9 +26,8 @@ func (d *simStore) SaveCompleteness(_ context.Context, c region.WriteWatermarks)
 	return nil
 }
 
-// checkCompletenessWatermarks checks every watermark that a region has published in the SQL view report.complete. A
-// watermark is a time up to which the region claims to have all writes. The region must have applied all surviving log
-// entries committed before that time, allowing for the injected clock skew.
+// checkCompletenessWatermarks checks every published watermark, the time up to which a region claims to have all
+// writes. The region must have applied every surviving log entry from before that time, allowing for clock skew.
 func (w *World) checkCompletenessWatermarks() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -52,8 +51,8 @@ func (w *World) checkCompletenessWatermarks() error {
 	return nil
 }
 
-// findEntryMissingFromWatermark returns a log entry that disproves the watermark c: the entry was committed before the
-// watermark's time, but was not applied. Only entries covered by the version vector kept count.
+// findEntryMissingFromWatermark returns a log entry that was committed before watermark c, but was not applied. It
+// ignores entries beyond survivingVector.
 func (w *World) findEntryMissingFromWatermark(c region.WriteWatermarks, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
@@ -82,9 +81,8 @@ func (w *World) existedOnlyInBackup(entry region.Position) bool {
 	return slices.ContainsFunc(w.logEndsBeforeRestore, func(end region.Position) bool { return end.Origin == entry.Origin && end.Seq < entry.Seq })
 }
 
-// differOnlyByRestoredRows reports whether all differences between two databases are permitted. A field or handle that
-// a backup has brought back may differ, because one region may already have garbage-collected its later removal. The
-// records in recordsAllowedToDiverge may differ too.
+// differOnlyByRestoredRows reports whether two databases differ only in rows that a restore brought back. Such rows may
+// diverge, because some regions may already have purged the tombstones that would delete them.
 func (w *World) differOnlyByRestoredRows(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
@@ -93,7 +91,7 @@ func (w *World) differOnlyByRestoredRows(a, b *tables) bool {
 			w.recordMayDiverge(row.Class.String(), row.Key)
 	}
 	for ref := range w.recordsAllowedToDiverge {
-		revived[ref.Class.String()+" "+ref.Key] = true // also ignore the extra line by which comparableRows shows that the record exists
+		revived[ref.Class.String()+" "+ref.Key] = true // also ignore whether the record exists at all
 	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.comparableRows(), func(row string) bool { return revived[row] })

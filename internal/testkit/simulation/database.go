@@ -122,8 +122,8 @@ func (d *database) readTables() (*tables, error) {
 	return d.tables, nil
 }
 
-// runWriterTransaction runs change as a transaction with simulated latency, and fires the trigger events before and
-// after the commit. The parameter run is the server's restart count when the session connected.
+// runWriterTransaction runs change as a transaction with simulated latency. It fires triggers before and after the
+// commit.
 func (d *database) runWriterTransaction(run int, c *store.Commit, change func(*tables) error) error {
 	time.Sleep(commitLatency)
 	d.onEvent("commits", c)

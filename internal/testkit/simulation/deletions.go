@@ -86,8 +86,7 @@ func (g *deletionGenerator) raceDeletionsWithWrites() {
 	g.resetClocks()
 }
 
-// partitionVictim schedules one of three network faults for the victim region: a full partition, a block of its
-// incoming data, or a fault chosen by isolateVictim.
+// partitionVictim cuts or disturbs some or all network links of the victim region, at random.
 func (g *deletionGenerator) partitionVictim() {
 	switch g.IntN(4) {
 	case 0, 1:

@@ -17,8 +17,7 @@ func (g *scheduleGenerator) endOutage() {
 	g.outageSeconds, g.repairCommand = 0, ""
 }
 
-// isolateVictim usually partitions the victim region from all regions but one peer. Otherwise it cuts or slows down
-// other links, or stalls the victim's stream.
+// isolateVictim hinders replication from the victim region. Usually it cuts the links to all peers but one.
 func (g *scheduleGenerator) isolateVictim() {
 	how := g.pick("", "", "", string(blackhole))
 	if (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5) { // partition the victim and one peer together from all other regions

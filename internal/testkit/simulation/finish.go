@@ -56,13 +56,12 @@ func (w *World) runFinalChecks() (err error) {
 	return err
 }
 
-// repairAll ends all faults. Every region in the latest topology.yaml then runs with that file, as soon as the regions
-// that it omits are decommissioned.
+// repairAll ends all faults and gives every region the latest topology.yaml. Regions that the file omits are
+// decommissioned first.
 func (w *World) repairAll() {
 	w.triggers = nil
 	w.healLinks(nil)
-	// While a region is being decommissioned, no destroyed region is left permanently lost. It restarts with empty
-	// disks instead, because decommissioning needs a quorum of the remaining regions.
+	// Decommissioning needs a quorum. So if a region is being decommissioned, restart all destroyed regions.
 	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.decommissioning && !m.decommissioned && m.runningProcess != nil })
 	for _, name := range w.regions() {
 		w.permanentlyLostRegions[name] = w.machine(name).isDestroyed() && w.latestTopologyArgs[3] != longPeerRetention && !leaves

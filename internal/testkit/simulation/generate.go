@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// scheduleGenerator builds schedules with targeted faults. One region, the victim, writes while it reaches at most one
-// peer. A fault then hits the victim while the other regions act on incomplete knowledge. Afterwards all regions write
-// to the same keys.
+// scheduleGenerator builds fault schedules around one region, the victim. The victim accepts writes while it reaches at
+// most one peer, and then fails. Afterwards all regions write to the same keys.
 type scheduleGenerator struct {
 	*rand.Rand
 	now   time.Duration
@@ -26,7 +25,7 @@ type scheduleGenerator struct {
 	repairCommand string   // the command that ends the current storage outage; "" if the outage ends by itself
 }
 
-// GeneralSchedule returns the general-purpose fault schedule of seed.
+// MixedFaultSchedule returns a random schedule of partitions, crashes, disk losses, restores and topology changes.
 func GeneralSchedule(seed uint64) []Step {
 	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 1)), regions: []string{"us", "eu", "ap"}}
 	if g.IntN(4) == 0 {
@@ -70,7 +69,7 @@ func (g *scheduleGenerator) randomPeer() string { return g.regions[1+g.IntN(len(
 // chanceInTen returns true with a probability of n/10.
 func (g *scheduleGenerator) chanceInTen(n int) bool { return g.IntN(10) < n }
 
-// pauseRandomly advances the time by a random duration. Its upper bound, in milliseconds, is picked at random from longest.
+// pauseRandomly advances the time by a random duration, up to a limit picked at random from limitsMillis.
 func (g *scheduleGenerator) pauseRandomly(longest ...int) {
 	g.now += time.Millisecond * time.Duration(1+g.IntN(longest[g.IntN(len(longest))]))
 }
@@ -126,9 +125,8 @@ func (g *scheduleGenerator) prepareConflict() int {
 	return g.nextID
 }
 
-// writeConflict schedules conflicting writes in two regions. The first region sets the field and the tag whose names
-// contain the number key, and claims some handles. The second region then removes the field and the tag, possibly
-// concurrently.
+// writeConflict schedules conflicting writes in two regions. The first sets a field and a tag, and claims some handles.
+// The second removes that field and tag, possibly concurrently.
 func (g *scheduleGenerator) writeConflict(key int, one, other string) {
 	g.addStep("ask p%d %s patch o f%d w", key, one, key)
 	g.addStep("ask p%d %s add s t%d", key, one, key)

@@ -8,15 +8,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkSeqReuse records the new entry e. Its log position may have been used before only if no region knows the earlier
-// entry (I14).
+// checkSeqReuse checks that the new log entry e does not reuse the position of an entry that any region knows (I14).
 func (w *World) checkSeqReuse(e *region.Entry) {
 	w.commitTimes[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
 	at := region.Position{Origin: e.Origin, Seq: e.Seq}
 	was, used := w.entryChecksums[at]
 	w.entryChecksums[at] = e.Checksum
 	t := w.machines[e.Origin.Region].topology
-	solo := t != nil && len(t.Regions) == 1 // reuse is permitted with a single region, which has no peer that could reveal a rollback
+	solo := t != nil && len(t.Regions) == 1 // a lone region cannot detect a rollback, so it may reuse sequence numbers
 	if solo {
 		w.singleRegionLogHeads[e.Origin] = e.Seq
 	}
@@ -44,7 +43,7 @@ func (w *World) checkNoFutureStamps(e *region.Entry) {
 			continue // the stamp of a handle encodes an election term, not a time
 		}
 		cell := ev.Key + "/" + ev.Member
-		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // these timestamps may rightly be in the future: they can derive from an expiry time or an earlier deletion
+		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // deletions and expiries may have future timestamps, derived from an expiry time
 			w.keysWithFutureStamps[ev.Key] = w.keysWithFutureStamps[ev.Key] || ev.Stamp > crdt.StampAt(soon)
 			continue
 		}
@@ -67,8 +66,8 @@ func (d *database) logEntryAt(at region.Position) *region.Entry {
 	return nil
 }
 
-// expectCatchUp records what the starting process p must show once it serves: everything that its reachable registered
-// peers have applied (I13).
+// expectCatchUp records what the reachable peers of the starting process p have applied. The process must catch up with
+// them before it serves (I13).
 func (w *World) expectCatchUp(p *process) {
 	p.catchUpVectors = map[string]crdt.Vector{}
 	for _, name := range p.topology.RegionNames() {

@@ -49,7 +49,7 @@ func compareByClassAndKey(a, b region.Ref) int {
 	return cmp.Or(cmp.Compare(a.Class.String(), b.Class.String()), cmp.Compare(a.Key, b.Key))
 }
 
-// lifecycleRows returns the expiry rows of all records if ends is true, and their tombstone rows otherwise.
+// lifecycleRows returns the expiry rows of all records if wantExpiries is true, and their tombstone rows otherwise.
 func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecycleRow, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {

@@ -92,8 +92,7 @@ func (d *simStore) DropLogPartitionsBelow(_ context.Context, log crdt.Origin, ke
 	return 0, err
 }
 
-// firstSeqToKeep returns the sequence number keep, lowered if necessary so that trimming the log spares the entries
-// that are not yet applied.
+// firstSeqToKeep returns where a trimmed log must begin: at keepFromSeq, or earlier if unapplied entries precede that.
 func (t *tables) firstSeqToKeep(log crdt.Origin, keep uint64) uint64 {
 	if p := t.logPositions[log]; p.Applied < p.Stored {
 		return min(keep, p.Applied+1)

@@ -27,8 +27,8 @@ type dataSubject struct {
 	erasureRequested          bool
 	erasureID                 string          // the ID of the erasure, once a region has committed it
 	numWrites                 int             // the number of writes so far
-	deletionFinished          bool            // whether a region has finished deleting the person's records, so that later writes may survive the erasure
-	logsPurgedByRegion        map[string]bool // the regions whose logs no longer hold the person's data; false if their disks were replaced since
+	deletionFinished          bool            // whether any region has finished deleting the person's records
+	logsPurgedByRegion        map[string]bool // the regions that have purged the person's data from their logs; reset to false by a restore or disk loss
 	fieldsWrittenAfterErasure []string        // the fields that were written after the erasure's deletions, and must survive
 }
 
@@ -117,9 +117,8 @@ func (w *World) sendUnrecorded(at string, ask request.Request) (status int) {
 	return status
 }
 
-// trackErasures records the progress of erasures in a region's new log entry, and returns the events that schedule
-// triggers can wait for. When an erasure is done, it checks that no region holds the person's data (I17). A region that
-// was restored after it had finished its part is exempt.
+// trackErasures records the progress of the erasures in a commit, and returns their trigger events. When an erasure is
+// done, it checks that no region holds the person's data (I17). Regions restored after their own purge are exempt.
 func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
 	for _, ev := range c.LocalEntry.Events {
 		if ev.Erasure == nil {

@@ -30,8 +30,7 @@ func pinnedRegionOf(key string) string {
 // PinnedPrefixes implements writer.Session.
 func (s *writerSession) PinnedPrefixes() region.Pins { return s.pinnedPrefixes }
 
-// PinPrefixesToRegion implements writer.Session. It does not look for replicated records under the prefixes, because no schedule writes
-// a key before pinning it to a region.
+// PinPrefixesToRegion implements writer.Session. It assumes that no key under the prefixes has been written yet.
 func (s *writerSession) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
 	pins := region.Pins(cloneMap(s.pinnedPrefixes))
 	for _, prefix := range prefixes {
@@ -77,9 +76,8 @@ func (w *World) checkPinnedKeyPlacement(name string, t *tables) {
 	}
 }
 
-// writeWithStalePins tests that a region with an outdated topology.yaml does not store a key that is pinned to another
-// region, home. It gives the named region a file without pinned prefixes for a while, and sends it a write to such a
-// key.
+// writeWithStalePins sends a region a write to a key that only the region home may store. The receiving region has an
+// outdated topology.yaml without that rule, and must still not store the key.
 func (g *deletionGenerator) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
 	g.addStep("%s %s", g.pick("partition", "heal"), name)

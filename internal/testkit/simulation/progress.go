@@ -64,9 +64,8 @@ func (w *World) rowAwaitsErasure(rows memrows.Rows, row state.Row) bool {
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 
-// checkStreamRetention checks that rebuilding the NATS stream has not needlessly dropped recent log entries, those
-// younger than a tenth of the log retention. It applies only to a single-region deployment, where the stream is the
-// only source of those entries after a database restore.
+// checkStreamRetention checks that a rebuilt NATS stream still has the recent log entries. It applies only to a lone
+// region, which has no other source for them after a database restore.
 func (w *World) checkStreamRetention(m *machine, t *tables) {
 	if len(w.machines) > 1 || w.maxSkew > 0 || w.violation != nil {
 		return

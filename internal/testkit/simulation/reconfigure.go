@@ -36,7 +36,7 @@ func (g *scheduleGenerator) reconfigure() {
 	g.regionToAdd = ""
 }
 
-// removeFromTopology removes the regions in gone from topology.yaml, and returns the remaining names.
+// removeFromTopology removes regions from topology.yaml, and returns the names of the remaining ones.
 func (g *scheduleGenerator) removeFromTopology(names []string, gone ...string) []string {
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(gone, name) })
 	g.topologyArgs[0] = strings.Join(names, ",")
@@ -52,7 +52,7 @@ func (g *scheduleGenerator) decommissionRegion(names []string) {
 	}
 	leaves := g.pick(names...)
 	if len(names) == 2 && slices.Contains(names, g.victim) {
-		leaves = g.victim // the victim must not remain alone, because it may lose its disks
+		leaves = g.victim // remove the region that may lose its disks, so that it never holds the only copy
 	}
 	g.rollOutTopology(g.removeFromTopology(names, leaves), "change")
 	if g.chanceInTen(6) {
@@ -90,8 +90,8 @@ func (g *scheduleGenerator) forceRemoveRegions(names []string) {
 	}
 }
 
-// rollOutTopology gives the current topology.yaml to one region at a time. The parameter verb is "configure" (with a
-// restart) or "change" (without). Clients write while the regions' files differ.
+// rollOutTopology gives the current topology.yaml to one region at a time, while clients write. The command "configure"
+// restarts each region, and "change" reloads the file.
 func (g *scheduleGenerator) rollOutTopology(names []string, verb string) {
 	for _, name := range names {
 		if name == g.regionToAdd {
@@ -110,8 +110,8 @@ func (g *scheduleGenerator) rollOutTopology(names []string, verb string) {
 	g.writeEverywhere(6)
 }
 
-// addConflictDuringPartition partitions the given region while it and another region make conflicting writes. Regions
-// that do not yet know the partitioned region may meanwhile garbage-collect tombstones that the later merge needs.
+// addConflictDuringPartition partitions the given region while it and another region make conflicting writes. This
+// tests whether regions with an older topology.yaml purge tombstones too early.
 func (g *scheduleGenerator) addConflictDuringPartition(at string) {
 	key := g.prepareConflict()
 	g.addStep("partition %s", at)

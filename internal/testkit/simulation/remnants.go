@@ -86,8 +86,8 @@ func spansCoverConflict(spans region.ErasureRanges, c state.Conflict) bool {
 	return lost+won == "" || memrows.InAnySpan(spans.HandleNames, c.Key) || memrows.InAnySpan(spans.Claimants, lost) || memrows.InAnySpan(spans.Claimants, won)
 }
 
-// ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation these are only
-// tombstones of released handles, because clients send no personal data with idempotency keys.
+// ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation, only tombstones of
+// released handles can.
 func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, error) {
 	released, err := d.ReleasedHandles(ctx, "", 1<<30)
 	first := crdt.Vector{}

@@ -17,7 +17,7 @@ type clientRequest struct {
 	kind          workload.OpKind
 	key           string
 	request       request.Request
-	textEditArgs  []string // a text edit's word offset, number of words to delete and text to insert, relative to the client's last seen version
+	textEditArgs  []string // a text edit's word offset, number of words to delete, and text to insert
 	deletedText   string
 	argForHistory []byte // the argument to record in the history if the request has no body
 	ackLevel      string
@@ -25,7 +25,7 @@ type clientRequest struct {
 	idempotent    bool   // whether the request has an idempotency key
 	expires       string // the schedule time at which the record expires, or "never"
 
-	atomicRequest workload.Op   // the atomic batch or multi-record read; its Lines are nil for any other request
+	atomicRequest workload.Op   // the atomic batch or multi-record read; zero for any other request
 	timeout       time.Duration // how long the client waits for the response
 }
 
@@ -49,7 +49,7 @@ func (q *clientRequest) parseOptions(words []string) []string {
 	}
 }
 
-// setHeaders sets the request's headers. Expiry times are relative to begun, the start of the simulation.
+// setHeaders sets the request's headers. Expiry times are relative to simulationStart.
 func (q *clientRequest) setHeaders(begun time.Time) {
 	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ackLevel, q.ifMatch, q.expires
 	if q.expires != "" && q.expires != "never" {

@@ -15,8 +15,8 @@ import (
 // events.
 const shrinkAttempts = 3
 
-// Shrink minimizes a failing schedule. It searches for a small subset of steps that violates the same guarantee as the
-// original error, first. The parameter within limits the search time. Shrink returns the subset and its error.
+// Shrink minimizes a failing schedule within timeLimit. It returns a subset of steps that violates the same guarantee
+// as originalErr, and the subset's error.
 func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Duration) ([]Step, error) {
 	t.Helper()
 	last, begun := first, time.Now()

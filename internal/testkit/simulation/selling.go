@@ -21,7 +21,7 @@ func WithStockSales(seed uint64, base []Step) []Step {
 		g.addStockSales(g.pick(keys...))
 	}
 	for _, s := range base {
-		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // add a sale that the backup lacks
+		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // after each backup, add a sale that a restore would lose
 			g.now = s.At + 10*time.Millisecond
 			g.addStep("stock %s take %s 1", at, g.pick(keys...))
 		}

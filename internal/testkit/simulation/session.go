@@ -21,7 +21,7 @@ type writerSession struct {
 	store                                   *simStore
 	id                                      uuid.UUID
 	restartsAtConnect, disconnectsAtConnect int // the database's restart and disconnect counts when the session connected; a change breaks the session
-	readableSessionNumber                   int // the session's ordinal among those whose commits readers can see; 0 until reads are enabled
+	readableSessionNumber                   int // counts the sessions that have enabled reads, up to this one; 0 before EnableReads
 
 	logHead            store.LogHead
 	initialCommitCount int64 // the commit count when the session began

@@ -48,12 +48,11 @@ func (w *World) runStockCommand(words []string) {
 	w.recorder.pendingRequests.Go(func() { w.sendStockWrite(at, ask, s.BeginWrite(what == "add", n)) })
 }
 
-// releaseOrDropFrozenStock resolves the frozen (withheld) units of the stock key. If whole is true, no sale can have
-// been lost, so it puts them all back on sale. Otherwise it discards them.
+// releaseOrDropFrozenStock puts a stock's frozen units back on sale if noSalesLost is true. Otherwise it discards them.
 func (w *World) releaseOrDropFrozenStock(at, key string, whole bool) {
 	var l audit.StockLevel
 	if whole {
-		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, l.Frozen stays 0, so the release discards all frozen units
+		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, no units go back on sale
 	}
 	w.sendUnrecorded(at, newStockRequest("/release/"+key, l.FrozenUnits))
 }
@@ -80,8 +79,7 @@ func (w *World) sendStockWrite(at string, req request.Request, finish func(audit
 	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.sendUnrecorded(at, req)])
 }
 
-// permitOverselling exempts stocks from the check against overselling if the coming restore of the machine rolls back
-// its record of their sales, and the region cannot detect the restore.
+// permitOverselling disables the overselling check for each stock whose sales an undetectable restore will roll back.
 func (w *World) permitOverselling(m *machine, how string) {
 	if m.detectsRestore(how) {
 		return
@@ -98,9 +96,8 @@ func (t *tables) stockTotalsOfRegion(name, key string) crdt.Stock {
 	return own
 }
 
-// checkStocks sells off every stock and checks the totals. It first puts frozen (withheld) units back on sale if they
-// are certainly unsold. The total sold must not exceed the total added (I18), and may be less only after a fault that
-// loses or freezes units.
+// checkStocks sells off every stock and checks the totals. Sales must not exceed additions (I18). They may fall short
+// only after a fault that loses units or withholds them from sale.
 func (w *World) checkStocks() error {
 	if len(w.regions()) == 0 {
 		return nil // every region is lost
@@ -118,9 +115,8 @@ func (w *World) checkStocks() error {
 	return nil
 }
 
-// releaseFrozenStock puts n frozen (withheld) units back on sale. It sends the same request to all regions
-// concurrently, and repeats that until nothing is frozen. It does nothing if a region is permanently lost, because a
-// release needs every region.
+// releaseFrozenStock puts n withheld units back on sale, retrying in all regions until none are withheld. It does
+// nothing if a region is permanently lost, because a release needs every region.
 func (w *World) releaseFrozenStock(key string, n int64) error {
 	for begun := time.Now(); len(w.regions()) == len(parseTopologyArgs(w.latestTopologyArgs).Regions); time.Sleep(3 * time.Second) {
 		l := w.stockLevel(w.regions()[0], key)
@@ -163,8 +159,7 @@ func (w *World) stockLevel(at, key string) (l audit.StockLevel) {
 	return l
 }
 
-// transferTriggerEvents returns the event "donates", for which schedules can wait, if the log entry transfers stock to
-// another region's escrow account.
+// transferTriggerEvents returns the trigger event "donates" if the log entry transfers stock to another region.
 func transferTriggerEvents(e *region.Entry) []string {
 	for _, ev := range e.Events {
 		for line := range ev.Stock {

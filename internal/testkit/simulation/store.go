@@ -34,8 +34,7 @@ type visibleCommit struct {
 	commitCount int64
 }
 
-// readDurable returns tables that the writer knows to be durable, and that include every commit known at the time of
-// the call.
+// readDurable returns tables that contain only durable commits, including all that were confirmed before the call.
 func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
 	time.Sleep(readLatency)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

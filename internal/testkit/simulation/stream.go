@@ -31,7 +31,7 @@ type streamState struct {
 	firstSeq            uint64 // the sequence number of the oldest retained entry
 	initialSeq          uint64 // the sequence number with which the stream was created
 	records             []region.EncodedEntry
-	personalDataResidue []byte // all entries with personal data that the stream has ever held; real stream files may retain trimmed entries too
+	personalDataResidue []byte // all personal data ever published; models trimmed entries that linger in the stream's files
 	incarnation         int    // incremented whenever the stream is recreated, destroyed or restored
 }
 

@@ -22,12 +22,12 @@ import (
 type tables struct {
 	logHead               store.LogHead
 	lastWriterID          uuid.UUID // the session that committed last
-	databaseInstanceID    int       // the database instance in which the current log began; a mismatch reveals a restored dump
+	databaseInstanceID    int       // the database instance on which the log began; differs from the running instance after a dump is restored
 	rollbackSuspicion     region.RollbackSuspicion
 	escrowAccount         region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
 	syncedWithPeer        bool
 	stableUnsyncedLogs    crdt.Vector
-	appliedBeforeRollback crdt.Vector // what the database had applied before restores that the region has not detected
+	appliedBeforeRollback crdt.Vector // the region's version vector before an undetected restore
 	world                 region.World
 	pinnedPrefixes        region.Pins
 	knownPinnedPrefixes   region.Pins
@@ -118,9 +118,8 @@ func (t *tables) loadReadSet(rows *state.Rows) {
 	}
 }
 
-// captureChanges returns a function that applies a commit's row and ledger changes to the tables. The caller must
-// update the log positions before calling that function. The changes are copied at once, because the writer reuses rows
-// while a slow commit is in progress.
+// captureChanges returns a function that applies a commit's changes to the tables. It copies the changes first, because
+// the writer reuses rows. Update the log positions before calling the returned function.
 func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.NewestAppliedFormat
 	once := map[string]state.StoredResult{}
@@ -182,9 +181,8 @@ func (t *tables) balanceLedger(name string) {
 
 var digestSeed = maphash.MakeSeed()
 
-// comparableRows formats the rows that must be equal in regions with the same version vector. If the data format
-// supports erasures, tombstones of released handles are excluded, because each region garbage-collects them at its own
-// pace.
+// comparableRows formats the rows that must be equal in regions with the same version vector. It omits released handles
+// if they can be garbage-collected, because each region collects them at its own pace.
 func (t *tables) comparableRows() []string {
 	rows := t.replicatedRows()
 	if t.logHead.MaxAppliedFormat >= format.Erasure {

@@ -17,8 +17,8 @@ type textVersion struct {
 	requestedAt int64
 }
 
-// discardStaleText discards the client's version of a text if it covers an entry whose sequence number was reused.
-// Nothing is guaranteed for an edit of such a version (docs/guarantees.md).
+// discardStaleText discards the client's cached text if a rollback has invalidated its version. Nothing is guaranteed
+// for an edit of such a version (docs/guarantees.md).
 func (c *client) discardStaleText(key string, reused map[crdt.Origin][]seqReuse) {
 	shown := c.lastSeenTexts[key]
 	seen, err := crdt.ParseVector(shown.Vector)

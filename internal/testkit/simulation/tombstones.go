@@ -11,11 +11,10 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// maxExpirySkew returns the tolerance for the time at which a record expires. The injected clock skew counts three
-// times, because a region estimates the time from its own clock and from a comparison of two clocks.
+// maxExpirySkew returns the tolerance for the time at which a record expires. Clock skew counts three times, because a
+// region's estimate of the time combines three clock readings.
 //
-// There is no bound once a region was de-registered or force-removed, because its peers then delete records without
-// waiting for its TTL extensions.
+// There is no bound once a region is de-registered or force-removed: peers stop waiting for its TTL extensions.
 func (w *World) maxExpirySkew() time.Duration {
 	if len(w.forceRemovedRegions) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
 		return audit.UnboundedClockSkew

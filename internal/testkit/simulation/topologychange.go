@@ -31,7 +31,7 @@ func (g *electionGenerator) changeTopology() {
 		if len(g.regions) > 2 && g.chanceInTen(3) {
 			g.removeRegion(true)
 		}
-		verb = "change" // a live change lets the removed region decommission first
+		verb = "change" // reload without a restart, so that the removed region is decommissioned first
 	default:
 		g.toggleWitness()
 	}
@@ -50,8 +50,8 @@ func (g *electionGenerator) changeTopology() {
 	}
 }
 
-// deployTopology gives the current topology.yaml to the named region or witness. The parameter verb is "configure"
-// (with a restart) or "change" (without). If runs is false, the process is started with the file instead.
+// deployTopology gives the current topology.yaml to the named region or witness. The command "configure" restarts the
+// process, and "change" reloads the file. A process that is not running is started.
 func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
 	if !runs {
 		verb = "configure"

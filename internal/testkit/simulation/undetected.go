@@ -7,9 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// detectsRestore reports whether the region can notice by itself that its backup was restored. The parameter how is
-// "dump", "database" or "machine". A dump is always noticed. Restored database files are noticed if the NATS stream has
-// entries that they lack.
+// detectsRestore reports whether the region can detect a restore without its peers. It always detects a restored dump.
+// It detects restored database files if its NATS stream is ahead of them.
 func (m *machine) detectsRestore(how string) bool {
 	h, _ := m.stream.snapshot()
 	was := m.backup.tables.logHead
@@ -25,8 +24,8 @@ func (m *machine) noteAppliedVector() {
 	}
 }
 
-// restoredTables returns a copy of the backup's tables. If the region cannot detect the restore, the copy records what
-// had been applied before, so that the checks can permit the resulting anomalies.
+// restoredTables returns a copy of the backup's tables. For an undetectable restore, the copy also records which
+// entries were rolled back, for the checks.
 func (m *machine) restoredTables(how string) *tables {
 	m.noteAppliedVector()
 	t := m.backup.tables.clone()
@@ -36,9 +35,8 @@ func (m *machine) restoredTables(how string) *tables {
 	return t
 }
 
-// noteDeletions records the deletions in a new log entry. If the entry writes a record whose deletion an undetected
-// restore has rolled back, that record is permitted to diverge, because other regions may have garbage-collected its
-// tombstone.
+// noteDeletions records the deletions in a new log entry. It also permits a record to diverge if the entry writes it
+// after an undetected restore undid its deletion. Some peers may have purged the tombstone by then, and others not.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
 	if t := w.machines[e.Origin.Region].database.currentTables(); t != nil && !e.Origin.Unsynced() {
@@ -58,7 +56,7 @@ func (w *World) noteDeletions(e *region.Entry) {
 	}
 }
 
-// recordMayDiverge reports whether the given record is exempt from all checks; see noteDeletions.
+// recordMayDiverge reports whether the record is exempt from all checks, because a restore undid its deletion.
 func (w *World) recordMayDiverge(class, key string) bool {
 	for ref := range w.recordsAllowedToDiverge {
 		if ref.Key == key && ref.Class.String() == class {
@@ -68,8 +66,7 @@ func (w *World) recordMayDiverge(class, key string) bool {
 	return false
 }
 
-// checkUnsyncedEpochJustified checks that a region that has once synced with a peer marks its writes as unsynced (made
-// without contact to any peer) only if a fault gave it reason to suspect a database rollback.
+// checkUnsyncedEpochJustified checks that a synced region becomes unsynced again only after a fault such as a restore.
 func (w *World) checkUnsyncedEpochJustified(e *region.Entry) {
 	name := e.Origin.Region
 	suspects := w.disksReplaced(name) || w.machines[name].startedDuringStreamRefill || w.stockMayBeFrozen || len(w.forceRemovedRegions) > 0
@@ -78,8 +75,8 @@ func (w *World) checkUnsyncedEpochJustified(e *region.Entry) {
 	}
 }
 
-// noteStreamAtStart records whether the machine starts with a NATS stream that is being rebuilt or holds another log.
-// The region then cannot use the stream to rule out a database rollback, so the checks must tolerate its precautions.
+// noteStreamAtStart records whether the machine starts with an incomplete or outdated NATS stream. A region detects a
+// database rollback by comparing the database with its stream. Without a current stream it may suspect one.
 func (w *World) noteStreamAtStart(m *machine) {
 	if h, _ := m.stream.snapshot(); h.exists {
 		w.startedWithStaleStream = w.startedWithStaleStream || h.isBeingRefilled || h.origin != m.database.logHead().Origin

@@ -22,7 +22,7 @@ func MutateSchedule(seed uint64, from []Step) []Step {
 	for at, s := range from {
 		now += time.Duration(float64(s.At-last) * []float64{0.3, 0.7, 1.5, 4, 1}[min(4, chance.IntN(8*near))])
 		last = s.At
-		founds := at < len(names) && s.Words[0] == "configure" // the steps that start the regions are never omitted, because the first election needs every region
+		founds := at < len(names) && s.Words[0] == "configure" // keep the steps that start the regions, because the first election needs them all
 		if s.At > 0 && !founds && chance.IntN(12*near) == 0 {
 			continue
 		}
@@ -30,13 +30,13 @@ func MutateSchedule(seed uint64, from []Step) []Step {
 		for i := range words[1:] {
 			words[i+1] = swap(words[i+1])
 		}
-		if words[0] == "must" { // in the mutated schedule the region may rightly refuse the request
+		if words[0] == "must" { // a mutation may make a required request fail, so make it an ordinary request
 			words = append([]string{"ask", "must"}, words[1:]...)
 		}
 		steps = append(steps, Step{now, words})
 		if s.At > 0 && chance.IntN(6*near) == 0 {
 			other := extra[chance.IntN(len(extra))]
-			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // insert no topology or disk commands: only one region of a schedule may lose its disks
+			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // skip the commands that are valid only for the other schedule's topology and disks
 				steps = append(steps, Step{now, other.Words})
 			}
 		}

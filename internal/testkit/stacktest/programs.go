@@ -25,7 +25,7 @@ func RootDirWithPrograms(t testing.TB, regions ...string) string {
 	return root
 }
 
-// buildProgramsOnce builds pangea, and a symlink for each service name, in a directory that Close removes.
+// buildProgramsOnce builds pangea, and a symlink for each service name, in a directory that RemovePrograms removes.
 var buildProgramsOnce = sync.OnceValues(func() (dir string, err error) {
 	programsBuilt = true
 	dir, err = os.MkdirTemp("", "pangea-programs-")

@@ -76,9 +76,8 @@ func AnonymousClientTLS(t testing.TB, world *topology.Topology) *tls.Config {
 	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
 }
 
-// ClientTLS returns the TLS configuration of a client that presents the certificate of the given identity. The
-// certificate is read from the directory issuer, or created there. It is sent whichever authorities the server asks
-// for.
+// ClientTLS returns the TLS configuration of a client with the given identity. Its certificate is read from issuerDir,
+// or created there. The client presents it even if the server does not trust the issuer.
 func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Identity) *tls.Config {
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
