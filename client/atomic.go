@@ -52,8 +52,8 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	return nil, err
 }
 
-// parseAtomicResults parses the response to a committed atomic batch of count writes. If a write reports an error,
-// which can only be ErrNotAcknowledged, that error is returned for the whole batch.
+// parseAtomicResults parses the response to a committed atomic batch of count writes. If any write reports
+// ErrNotAcknowledged, the whole batch returns that error.
 func (s *Session) parseAtomicResults(response request.Response, count int) ([]Result, error) {
 	results, err := s.parseResults(response, count)
 	if err != nil {
@@ -67,8 +67,7 @@ func (s *Session) parseAtomicResults(response request.Response, count int) ([]Re
 	return results, nil
 }
 
-// LineError identifies the write that caused an atomic batch to be refused. errors.Is and errors.As find the reason as
-// they do in the error of a single write.
+// LineError identifies the write that caused an atomic batch to be refused. It wraps the reason.
 type LineError struct {
 	Line int    // the position of the write in the batch, starting at 1
 	Key  string // the key of the write, or the unique name that it claims or releases

@@ -21,8 +21,8 @@ const (
 	outcomeUnknown                        // the attempt may have taken effect
 )
 
-// unresponsiveAfter is the minimum wait after which a timed-out request marks its endpoint as unavailable. An earlier
-// timeout shows only that the caller's deadline was short. Health probes use this timeout too.
+// unresponsiveAfter is how long a request must go without a response before its endpoint counts as unavailable. It is
+// also the timeout of health probes.
 const unresponsiveAfter = time.Second
 
 // attempt sends the request to the endpoint once, provided that the server's version supports the request. It reports
@@ -44,7 +44,7 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o attemptOutcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
-		GetConn: func(string) { dialed = true }, // a custom transport may never call these hooks
+		GetConn: func(string) { dialed = true }, // a custom http.RoundTripper may never call these httptrace hooks
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
 	r.TraceParent, r.TraceState = traceOf(ctx)
@@ -77,8 +77,7 @@ func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err
 	return fmt.Errorf("%s does not respond: %w", e.address, err)
 }
 
-// errWrongRegion means that a write was refused because it was addressed to another region than the one that received
-// it.
+// errWrongRegion means that a region refused a write that was addressed to a different region.
 const errWrongRegion = request.Reason("other-region")
 
 // outcomeOf determines from an error response whether the request may have taken effect (see docs/api.md). Most errors
@@ -86,7 +85,7 @@ const errWrongRegion = request.Reason("other-region")
 func outcomeOf(err error) attemptOutcome {
 	p := (*Problem)(nil)
 	switch {
-	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write took effect
+	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // ErrNotAcknowledged is final, because the write was committed
 		return outcomeFinal
 	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, errWrongRegion):
 		return outcomeNoEffect

@@ -21,7 +21,7 @@ type Batch struct {
 	encodedWrites         bytes.Buffer
 	err                   error   // the first error in validating or encoding a write
 	nextWriteOptions      options // the options for the next write that is added
-	deleteOrExpiryIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists; older servers lack these features
+	deleteOrExpiryIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists
 
 	keys              []string // the key of each write, for choosing a region; "" for the claim or release of a name
 	claimsAndReleases []claimOrRelease
@@ -66,7 +66,7 @@ func (b *Batch) appendLine(l batchLine) {
 		b.keys[len(b.keys)-1] = ""
 	}
 	b.nextWriteOptions = options{}
-	_ = json.NewEncoder(&b.encodedWrites).Encode(l) // only the value can fail to encode, and encode has recorded that error
+	_ = json.NewEncoder(&b.encodedWrites).Encode(l) // encodeValue has already recorded any encoding error
 }
 
 // Result is the result of one write of a batch.
@@ -133,7 +133,7 @@ func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []R
 // requestForSubset returns a batch request that contains only the writes at the given indexes.
 func (b *Batch) requestForSubset(lines [][]byte, indexes []int) request.Request {
 	r := request.Batch(nil)
-	for _, i := range indexes { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
+	for _, i := range indexes { // send each write's original index as its id, from which the server derives the write's idempotency key
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
 		if _, newer := slices.BinarySearch(b.deleteOrExpiryIndexes, i); newer {
 			r.MinBatchFormat = format.Deletion
@@ -186,6 +186,6 @@ func (s *Session) parseResult(text []byte) (r Result, err error) {
 	if line.Status >= 400 {
 		return Result{Err: &line.Problem}, nil
 	}
-	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // only counters return a number here
+	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // writes that return no number yield 0
 	return Result{Count: cmp.Or(value, line.Left)}, nil
 }

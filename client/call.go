@@ -15,18 +15,17 @@ import (
 
 // call is the retry state of one request, which is sent to one endpoint after another.
 //
-// Regions do not share idempotency keys. So a write is retried in the same region, unless a response has shown that it
-// had no effect. The exception is a batch that claims a unique name, which cannot commit twice (see claims.go).
+// Regions do not share idempotency keys, so a write that may have taken effect is normally retried in the same region.
 type call struct {
 	client                *Client
 	request               request.Request
 	keys                  []string         // the record keys of the request, which may be pinned to a region
 	canRetryInAnyRegion   bool             // the write may be retried in any region: it commits at most once, or a duplicate is harmless
 	endpoints             []*endpoint      // the endpoints to try, in order
-	lastErr               error            // the latest retryable error, except that an ErrBehind is kept
+	lastErr               error            // the retryable error to report if the call times out
 	idempotentWrite       *idempotentWrite // set if the application chose the idempotency key, with the option Once
 	unknownOutcomeErr     error            // the error of an attempt that may have taken effect; nil if there was no such attempt
-	requiredRegion        string           // the only region that may perform the write; "" if any region may, or if the region is unknown
+	requiredRegion        string           // the only region that may perform the write; "" if there is no such restriction
 	attemptMayStillArrive bool             // an earlier attempt with the same idempotency key got no response, and may still reach the server
 
 	retryAfter     time.Duration // the shortest Retry-After in the last pass over the endpoints; 0 if any endpoint sent none
@@ -36,7 +35,7 @@ type call struct {
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
 	older := 0        // the number of endpoints whose build does not support the request
-	var lacking error // a refusal that is specific to one region: it does not know the erasure, or holds too little stock
+	var lacking error // a refusal that another region might not repeat: an unknown erasure, or too little stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return response, false, nil
@@ -53,7 +52,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		}
 		switch {
 		case t.canRetryInAnyRegion && outcome == outcomeUnknown: // try the next endpoint
-		case t.unknownOutcomeErr != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
+		case t.unknownOutcomeErr != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the retry was denied, but the earlier attempt may have committed
 			return response, true, &unknownOutcomeError{stripProblemType(err)}
 		case !t.canRetryInAnyRegion && errors.As(err, new(routerRetryError)): // a router retried the write, and the router's first attempt may have committed
 			return response, true, &unknownOutcomeError{err}
@@ -79,11 +78,11 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.restrictRetriesTo(at, err)
 			return response, false, nil
-		case !errors.Is(t.lastErr, ErrBehind): // keep ErrBehind, because the application can act on it
+		case !errors.Is(t.lastErr, ErrBehind): // never overwrite ErrBehind, which is the most useful error for the application
 			t.lastErr = err
 		}
 	}
-	if t.unknownOutcomeErr != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: the attempt that got no response may still buy the units
+	if t.unknownOutcomeErr != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: an earlier attempt got no response, and may have taken the stock
 		return response, false, nil
 	}
 	return response, lacking != nil, lacking
@@ -92,12 +91,10 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 // errIdempotencyKeyReused means that the idempotency key belongs to another request.
 const errIdempotencyKeyReused = request.Reason("idempotency-key-reused")
 
-// resolvesUnknownOutcome reports whether err, the result of a retry, is also the result of earlier attempts that got no
-// response. That is so if the region has stored the result under the idempotency key, where a delayed attempt will find
-// it.
+// resolvesUnknownOutcome reports whether a retry's result, err, also holds for earlier attempts that got no response.
 //
-// Regions store the results of committed writes, and of a refused claim or release of a unique name. After any other
-// refusal, a delayed attempt may still succeed.
+// Regions store some results under the idempotency key: commits, and refusals to claim or release a unique name. A
+// delayed attempt gets the stored result. After any other refusal, a delayed attempt may still succeed.
 func (t *call) resolvesUnknownOutcome(err error) bool {
 	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, errIdempotencyKeyReused) {
 		return true
@@ -105,9 +102,8 @@ func (t *call) resolvesUnknownOutcome(err error) bool {
 	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
 }
 
-// wrapBatchLineError wraps the error of one write of a retried batch as ErrUnknown, if an earlier attempt may have
-// committed that write. That is possible if an attempt got no response. It is also possible after a 5xx, because the
-// region may have failed before it looked up the idempotency key.
+// wrapBatchLineError turns the error of one write in a retried batch into ErrUnknown, if an earlier attempt may have
+// committed the write. A 5xx does not rule that out: the region may have failed before checking the idempotency key.
 func (t *call) wrapBatchLineError(err error) error {
 	p, refused := errors.AsType[*Problem](err)
 	if !refused || t.resolvesUnknownOutcome(err) || !t.attemptMayStillArrive && (t.unknownOutcomeErr == nil || p.Status < http.StatusInternalServerError) {
@@ -133,15 +129,13 @@ func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Res
 	return t.client.attempt(ctx, e, t.request)
 }
 
-// maxRegionsPerAddress is the number of regions over which a round-robin proxy at one address is assumed to rotate.
+// maxRegionsPerAddress is how many regions are assumed to be behind one round-robin proxy.
 const maxRegionsPerAddress = 3
 
-// attemptWrite sends a write to the endpoint e. The write names the region that may perform it: t.requiredRegion, or
-// else the region that last responded at this endpoint.
+// attemptWrite sends a write to the endpoint e, addressed to one specific region.
 //
-// A proxy may deliver the write to a different region, which refuses it, so the write is resent. After
-// maxRegionsPerAddress such refusals, a write without a required region is readdressed once, to the region that
-// responded last.
+// A proxy may deliver the write to another region, which refuses it. attemptWrite then resends the write. After
+// maxRegionsPerAddress refusals it addresses the region that responded last, unless the call requires a certain region.
 func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.Response, o attemptOutcome, err error) {
 	t.request.Region = t.requiredRegion
 	chosen := t.requiredRegion != "" || t.unknownOutcomeErr != nil
@@ -162,8 +156,8 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 	return response, o, err
 }
 
-// restrictRetriesTo records that the write may have taken effect at dest, and directs all retries there, because only
-// that region knows the idempotency key. A write that is safe to retry in any region is not restricted.
+// restrictRetriesTo records that the write may have taken effect at dest. Only that region knows the idempotency key,
+// so all retries go there, unless canRetryInAnyRegion is set.
 func (t *call) restrictRetriesTo(dest destination, why error) {
 	t.unknownOutcomeErr = cmp.Or(t.unknownOutcomeErr, why)
 	if !t.canRetryInAnyRegion {
@@ -171,12 +165,12 @@ func (t *call) restrictRetriesTo(dest destination, why error) {
 	}
 }
 
-// redirectToHomeRegion directs retries to the endpoints that may be in home, the region to which the key is pinned. It
-// excludes the endpoint e, which has refused the request. It reports whether any endpoint qualifies.
+// redirectToHomeRegion directs retries away from the endpoint e, to the region home that stores the key. It returns
+// false if no other endpoint can be in that region.
 func (t *call) redirectToHomeRegion(e *endpoint, home string) bool {
 	there := slices.DeleteFunc(t.client.orderedEndpoints(), func(o *endpoint) bool {
 		place := o.locationRegion()
-		return o == e || place != home && place != "" // an endpoint of unknown location may be in the home region
+		return o == e || place != home && place != "" // keep endpoints whose region is unknown
 	})
 	if len(there) > 0 {
 		t.endpoints = there

@@ -45,14 +45,11 @@ func (b *Batch) keyAt(index int) string {
 	return b.keys[index]
 }
 
-// deduplicatingClaims returns the claims of unique names that would make a second execution of the batch fail. A claim
-// qualifies if no other write of the batch affects the same name.
+// claimsThatPreventDuplicates returns the batch's claims of unique names that no other write of the batch touches. A
+// second execution of the batch would find these names taken, and fail.
 //
-// The client cannot compare non-ASCII names, which have several equivalent spellings. So it omits a claim if the same
-// claimant also releases a name, and either name is non-ASCII.
+// Unicode names have several equivalent spellings, so a non-ASCII name may equal any name of the same claimant.
 func (b *Batch) deduplicatingClaims() []claimOrRelease {
-	// The map lines counts the writes of each name. The map releases has an entry for each claimant that releases a
-	// name; the value is true if such a name is non-ASCII.
 	lines, releases := map[string]int{}, map[string]bool{}
 	for _, h := range b.claimsAndReleases {
 		if lines[h.name]++; h.op == releaseOp {
@@ -100,8 +97,8 @@ type routerRetryError struct{ error }
 
 func (e routerRetryError) Unwrap() error { return e.error }
 
-// stripProblemType returns an error with the text of err, in which errors.As finds no *Problem. It is for writes with
-// an unknown outcome, because callers take a *Problem to mean that nothing was written.
+// stripProblemType returns an error that has only the text of err. An unknown outcome must not wrap a *Problem, because
+// callers take a *Problem to mean that nothing was written.
 func stripProblemType(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
@@ -109,9 +106,8 @@ func stripProblemType(err error) error {
 	return err
 }
 
-// resolveRefusedRetry determines the result of an atomic batch whose first attempt got no response and whose retry was
-// refused. If a unique name that the batch claims is already held by the batch's own claimant, the first attempt
-// committed. After any other refusal the outcome is unknown, because the first attempt may still arrive and succeed.
+// resolveRefusedRetry determines the result of an atomic batch after a lost response and a refused retry. If the
+// batch's own claimant already holds the claimed name, the first attempt committed. Otherwise the outcome is unknown.
 func (s *Session) resolveRefusedRetry(t *call, claims []claimOrRelease, count int, err error) ([]Result, error) {
 	claim, p := findRejectedClaim(claims, err)
 	if p == nil {
@@ -127,8 +123,8 @@ func (s *Session) resolveRefusedRetry(t *call, claims []claimOrRelease, count in
 	return slices.Repeat([]Result{{Repeated: true}}, count), nil
 }
 
-// findRejectedClaim returns the claim that err rejects because its name is taken, and the server's error response. The
-// response is nil for any other error.
+// findRejectedClaim returns the claim that failed with ErrTaken, and the server's error response. If err is any other
+// error, the response is nil.
 func findRejectedClaim(claims []claimOrRelease, err error) (claimOrRelease, *Problem) {
 	refusal, p := (*LineError)(nil), (*Problem)(nil)
 	if errors.Is(err, ErrTaken) && errors.As(err, &refusal) && errors.As(err, &p) {

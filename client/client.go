@@ -51,12 +51,11 @@ func New(cfg Config) (*Client, error) {
 // Close closes the connections that are not in use.
 func (c *Client) Close() { c.cfg.HTTP.CloseIdleConnections() }
 
-// Bounds of the backoff between rounds over all endpoints. After an error response such as 503, the backoff is
-// maxBackoff.
+// Bounds of the backoff after all endpoints have failed. An error response such as 503 causes the maximum.
 const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 
-// readTimeout is how long a read waits for one endpoint while other endpoints remain to be tried. It is longer than the
-// time that a region waits to catch up with a session's version vector.
+// readTimeout is how long a read waits for one endpoint before it tries the next. It must exceed the time that a
+// lagging region may spend catching up with the session.
 const readTimeout = 2 * time.Second
 
 // do retries the call's request until it has a final result or ctx ends.
@@ -70,11 +69,11 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	t.client, t.requiredRegion = c, r.Region
 	t.endpoints = endpointsInRegionOrAll(cmp.Or(r.Region, c.pinnedPrefixes.homeRegionOf(t.keys...)), c.orderedEndpoints())
 	switch {
-	case r.IsRead(), t.isErasure(): // no Idempotency-Key: an erasure finishes only after the stored idempotency keys have expired
+	case r.IsRead(), t.isErasure(): // no idempotency key: a stored key would delay the erasure until the key expires
 	case r.IdempotencyKey == "":
 		t.request.IdempotencyKey = rand.Text()
 	default:
-		name := r.IdempotencyKey + "\n" + r.Region // a batch may be split across regions, and each part is tracked separately
+		name := r.IdempotencyKey + "\n" + r.Region // a batch that is split across regions has one cache entry per region
 		t.idempotentWrite = c.idempotentWrites.acquire(name)
 		defer c.idempotentWrites.release(name)
 		select {

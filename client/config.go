@@ -33,7 +33,7 @@ type Config struct {
 	// Token is sent with each request, as Authorization: Bearer. All addresses must then use https or be loopback
 	// addresses.
 	Token string
-	// TokenFile is a file whose first token is used in place of Token. It is read again each second while the client is used.
+	// TokenFile names a file that contains the token, as an alternative to Token. It is reloaded each second.
 	TokenFile string
 	// CAFile is a PEM file with the trusted certificate authorities, usually the cluster's ca.pem. It is reloaded each
 	// second while the client is in use, and changes apply to open connections too.
@@ -136,7 +136,7 @@ func newTransport(secure *tls.Config) *http.Transport {
 		DialContext:         (&dial.Dialer{Timeout: 1500 * time.Millisecond}).DialContext,
 		TLSHandshakeTimeout: 2 * time.Second,
 		MaxIdleConnsPerHost: 100,
-		IdleConnTimeout:     15 * time.Second, // shorter than the idle timeout of servers, so that the client closes first
+		IdleConnTimeout:     15 * time.Second, // shorter than the servers' idle timeout, so that the client closes first
 		ForceAttemptHTTP2:   true,
 		// A proxy may offer HTTP/2. All calls then share one connection, and pings detect if it dies silently.
 		HTTP2: &http.HTTP2Config{SendPingTimeout: 2 * time.Second, PingTimeout: 2 * time.Second},

@@ -71,9 +71,8 @@ func (e *endpoint) isMultiRegion() bool {
 	return e.multiRegion
 }
 
-// targetRegion returns the region that must perform a write sent to this endpoint, or "" for any region. Fixing the
-// region makes retries safe. The parameter named is true if the application chose the idempotency key. Other writes are
-// never retried through a router or proxy, so they need no fixed region there.
+// targetRegion returns the region to which a write is addressed, so that a retry cannot commit in a second region.
+// Behind a router or proxy, only writes with the option Once are retried. Other writes get "", which allows any region.
 func (e *endpoint) targetRegion(named bool) string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -83,8 +82,7 @@ func (e *endpoint) targetRegion(named bool) string {
 	return e.lastServingRegion
 }
 
-// checkAvailability reports whether the endpoint is available and, if it is not, whether the caller must send a health
-// probe now.
+// checkAvailability reports whether the endpoint is available, and whether a health probe is due.
 func (e *endpoint) checkAvailability(now time.Time) (available, probe bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

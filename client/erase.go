@@ -37,8 +37,7 @@ type Erasure struct {
 	Stage    string   `json:"stage,omitempty"`
 	WaitsFor []string `json:"waits_for,omitempty"` // the regions that the erasure is waiting for
 	Detail   string   `json:"detail,omitempty"`    // a human-readable description of what the erasure is waiting for
-	// Matched counts the records and names that the erasure selected. It is nil if counting failed, or if the request
-	// was handled by an older release (528b526a), which does not count.
+	// Matched counts the selected records and names. It is nil if counting failed or the server is too old to count.
 	Matched *Matched `json:"matched,omitempty"`
 	Warning string   `json:"warning,omitempty"` // set if nothing matched
 }
@@ -49,8 +48,8 @@ type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short after a second, so there may be more
-	// Unmatched is the number of prefixes and keys that matched nothing. It is set only if the count is complete and
-	// something else did match.
+	// Unmatched counts the prefixes and keys that matched nothing. It is 0 if More is set, or if nothing matched at
+	// all.
 	Unmatched int `json:"unmatched,omitempty"`
 }
 

@@ -46,13 +46,12 @@ const (
 	// ErrNotAcknowledged means that the responding region committed the write, but too few other regions stored it in
 	// time. A Claim or Release may still be undone, so repeat it.
 	ErrNotAcknowledged = request.Reason("not-acknowledged")
-	// ErrUnknown means that a write may have happened, or may still happen. The error may also match the reason why a
-	// retry was refused. To be able to retry a write safely, give it an idempotency key with the option Once from the
-	// first call on.
+	// ErrUnknown means that a write may have happened, or may still happen. Repeating the write is safe if both calls
+	// use the option Once with the same key. The error may also match the reason why an automatic retry was refused.
 	ErrUnknown = request.Reason("unknown-outcome")
 )
 
-// Problem is the error of a region or a router.
+// Problem is an error response from a region or a router, in the format of RFC 9457.
 type Problem = request.Problem
 
 // unknownOutcomeError is the error of a write that may have happened.

@@ -72,9 +72,8 @@ func (w *watchState) orderedEndpoints() []*endpoint {
 	return append(home, others...)
 }
 
-// connect tries each endpoint once, and returns the first change feed that opens. If none opens, and the resume
-// position is older than some region's retained log, connect tries again from the present. The result final is true if
-// a retry cannot help.
+// connect tries each endpoint once, and returns the first change feed that opens. If the resume position has been
+// trimmed from the logs, it opens a feed of new changes instead. final is true if a retry cannot help.
 func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err error) {
 	endpoints, older, lacking := w.orderedEndpoints(), 0, false
 	for i, e := range endpoints {
@@ -100,8 +99,7 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 	return nil, older == len(endpoints), err
 }
 
-// openFeed opens a change feed at the endpoint e. It waits for readTimeout, or for Config.Timeout if no other endpoint
-// is left to try.
+// openFeed opens a change feed at the endpoint e within readTimeout. The last endpoint to try gets Config.Timeout.
 func (w *watchState) openFeed(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout
 	if last {
@@ -128,8 +126,7 @@ func (w *watchState) openFeed(ctx context.Context, e *endpoint, last bool) (*fee
 	return f, nil
 }
 
-// readHeaders records the serving region, the version vector and the regions of pinned keys from the response headers.
-// It returns an error unless the body is an event stream.
+// readHeaders parses the headers of a change feed response. It returns an error unless the body is an event stream.
 func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Response) error {
 	region := resp.Header.Get("X-Served-By")
 	f.endpoint.recordResponder(region, resp.Header.Get("X-Routed-By"))

@@ -25,7 +25,7 @@ func (c *Client) checkFormatSupported(ctx context.Context, e *endpoint, r reques
 	}
 	e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {
-		response, _ = health.ParseResponse(resp, body) // only the Retry-After header is needed
+		response, _ = health.ParseResponse(resp, body)
 		return response, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.RequiredFormat() {

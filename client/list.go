@@ -49,8 +49,7 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 	}
 }
 
-// fetchPage reads one page of a listing from the given region. If region is "", it uses the region to which the listed
-// prefix is pinned, or any region if the prefix is not pinned.
+// fetchPage reads one page of a listing from the given region. If region is "", it chooses one that stores the keys.
 func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region string) (listPage, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
 	if r.Region = region; region != "" {

@@ -8,8 +8,8 @@ import (
 // maxIdempotentWrites limits the number of idempotency keys (see Once) for which a client remembers the region.
 const maxIdempotentWrites = 10_000
 
-// idempotentWriteCache remembers to which region each recent write with an application-chosen idempotency key (see
-// Once) was sent. Regions do not share these keys, so a retry must go to the same region.
+// idempotentWriteCache maps recent idempotency keys from the option Once to the region that received the write. Regions
+// do not share these keys, so a retry must go to the same region.
 type idempotentWriteCache struct {
 	mu      sync.Mutex
 	writes  map[string]*idempotentWrite

@@ -21,7 +21,7 @@ func checkUTF8(names ...string) error {
 func checkFieldNamesUTF8(fields any) error {
 	v := reflect.ValueOf(fields)
 	if v.Kind() != reflect.Map || v.Type().Key().Kind() != reflect.String {
-		return nil // fields is a struct or encoded JSON
+		return nil
 	}
 	for _, key := range v.MapKeys() {
 		if err := checkUTF8(key.String()); err != nil {

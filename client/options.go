@@ -24,7 +24,7 @@ type options struct {
 // Without Once, each call is a new write.
 func Once(name string) Option { return func(o *options) { o.idempotencyKey = name } }
 
-// With sets which regions must have stored this write, overriding Config.Ack.
+// With sets which regions must store this write before it is acknowledged. It overrides Config.Ack.
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
 
 // Until sets the record's expiry, to the millisecond. From then on the record reads as deleted. A write without Until

@@ -15,8 +15,8 @@ type pinnedPrefixCache struct {
 	regionByPrefix map[string]string // the region to which each key prefix is pinned
 }
 
-// updateFromProblem caches that problem.Prefix is pinned to the region problem.Home. Servers report the longest
-// matching prefix, so any longer cached prefix of the given keys is stale and is dropped.
+// updateFromProblem learns from an error response which region stores the given keys. Servers report the longest
+// matching key prefix, so any longer prefix in the cache is stale and is dropped.
 func (p *pinnedPrefixCache) updateFromProblem(problem *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -31,8 +31,7 @@ func (p *pinnedPrefixCache) updateFromProblem(problem *Problem, keys ...string) 
 	p.regionByPrefix[problem.Prefix] = problem.Home
 }
 
-// homeRegionOf returns the region to which one of the keys is pinned, or "" if none is known to be pinned. It uses the
-// first key with a cached prefix, and that key's longest prefix.
+// homeRegionOf returns the region of the first key that is known to be pinned, or "". The longest cached prefix wins.
 func (p *pinnedPrefixCache) homeRegionOf(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -46,8 +45,7 @@ func (p *pinnedPrefixCache) homeRegionOf(keys ...string) string {
 	return ""
 }
 
-// routingKeyFromPath returns the record key in a request path, for looking up the region to which the key is pinned. It
-// returns "" for a batch, and for a handle (a unique name), which is never pinned.
+// routingKeyFromPath returns the record key in a request path. It returns "" for a batch or a unique name.
 func routingKeyFromPath(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")

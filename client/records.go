@@ -72,8 +72,7 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 	return records, nil
 }
 
-// routingKey returns the key for looking up the region to which the record is pinned. It returns "" for a handle (a
-// unique name), which is never pinned.
+// routingKey returns the key by which a region is chosen. It returns "" for a unique name, which any region serves.
 func (r Ref) routingKey() string {
 	return routingKeyFromPath(request.Read(string(r.Class), r.Key).Path)
 }

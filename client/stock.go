@@ -14,7 +14,7 @@ type Stock struct {
 	Here   int64 `json:"here,omitempty"`   // units that the responding region can sell without contacting another
 	Frozen int64 `json:"frozen,omitempty"` // units that no region sells until an operator releases them
 
-	// Only reads set the following fields.
+	// The following fields are set in the result of a read, but not in the result of a write.
 
 	Shares   map[string]int64 `json:"shares,omitempty"`    // the units that each region can sell
 	FrozenIn map[string]int64 `json:"frozen_in,omitempty"` // the units withheld from sale until an operator releases them, by the region that held them

@@ -15,12 +15,12 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 )
 
-// atomicity is the meaning of the query parameter "atomic" of a batch.
+// atomicity is the parsed value of a batch's query parameter "atomic".
 type atomicity uint8
 
 const (
 	nonAtomicBatch     atomicity = iota
-	malformedAtomicity           // the parameter "atomic" is invalid; the request goes only to a region that is new enough to reject it
+	malformedAtomicity           // the parameter has an invalid value, which older regions would ignore instead of rejecting
 	atomicBatch
 )
 
@@ -63,9 +63,9 @@ func parseClaimOrReleaseOp(text []byte) string {
 	return ""
 }
 
-// hasDeduplicatingClaim reports whether the request is an atomic batch that claims a unique name and has no other write
-// of that name. Such a batch can safely be retried in another region, because a second execution finds the name taken.
-// A request with X-Only-Region does not qualify, because other regions refuse it.
+// hasClaimThatPreventsDuplicates reports whether an atomic batch can safely be retried in another region. The batch
+// must claim a unique name and not otherwise write it, so that a second execution finds the name taken. The client must
+// not have set X-Only-Region.
 func (f *proxyRequest) hasDeduplicatingClaim() bool {
 	if f.atomic != atomicBatch || f.clientRestrictsRegion() {
 		return false
@@ -83,9 +83,8 @@ func (f *proxyRequest) hasDeduplicatingClaim() bool {
 	return slices.Contains(slices.Collect(maps.Values(claimed)), true)
 }
 
-// resolvesUnknownOutcome reports whether the response to a retried atomic batch may be forwarded to the client. That is
-// so for a success, and for a conflict that identifies who holds the claimed name. Any other error would suggest that
-// nothing was written, although the earlier attempt may have committed.
+// resolvesUnknownOutcome reports whether the response to a retried atomic batch shows if the batch has committed. Only
+// a success does, or a conflict that names the holder of the claimed name.
 func (a *response) resolvesUnknownOutcome() bool {
 	status := a.resp.StatusCode()
 	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.bufferedBody).Name() == "taken"
@@ -120,9 +119,8 @@ type batchLineProblem struct {
 	ID   string `json:"id,omitempty"`
 }
 
-// findPinnedKeyProblems scans a batch for keys that are pinned to a region. The result first describes the first such
-// write. The result other describes the first write that is pinned to a second region. Each is zero if there is no such
-// write.
+// findPinnedKeyProblems returns error responses for up to two writes of a batch. One is for the first key that is
+// pinned to a region, and one for the first key pinned to a different region. Unused results are zero.
 func (f *proxyRequest) findPinnedKeyProblems() (first, other batchLineProblem) {
 	n := 0
 	f.anyBodyLineMatches(func(text []byte) bool {
@@ -133,7 +131,7 @@ func (f *proxyRequest) findPinnedKeyProblems() (first, other batchLineProblem) {
 			return false
 		}
 		var line struct{ ID string }
-		_ = json.Unmarshal(text, &line) // the error response omits the write's id unless that is a string
+		_ = json.Unmarshal(text, &line) // best effort: the id only labels the error response
 		p := batchLineProblem{pinnedKeyProblem(prefix, home), n, line.ID}
 		if first.Home == "" {
 			first = p

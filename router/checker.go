@@ -31,14 +31,13 @@ func newHealthChecker(w *regionTable, i int) *healthChecker {
 	return &healthChecker{
 		table: w, regionIndex: i, wake: make(chan struct{}, 1), timeout: w.regions[i].configuredRTT + w.cfg.CheckTimeoutMargin,
 		client: http.Client{
-			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dial}, // its own connection, so that checks do not queue behind requests
+			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dial}, // a dedicated connection, so that health checks do not queue behind requests
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 	}
 }
 
-// After routerIdleThreshold without a client request, health checks of ready regions become idleCheckIntervalFactor
-// times less frequent.
+// A router counts as idle after the threshold without a request. Its health check interval then grows by the factor.
 const routerIdleThreshold, idleCheckIntervalFactor = 10 * time.Second, 12
 
 // run checks the region periodically until ctx ends. If a ready region fails a check, the next check follows
@@ -75,8 +74,7 @@ func (p *healthChecker) checkNow() {
 	}
 }
 
-// check runs one health check, and reports whether the region is suspect: it failed the check, but still counts as
-// ready.
+// check runs one health check. It returns true if the region failed the check but still counts as ready.
 func (p *healthChecker) check(ctx context.Context) (suspect bool) {
 	start := time.Now()
 	v, reason := p.probe(ctx)

@@ -25,12 +25,12 @@ type Config struct {
 	Log             *slog.Logger         // defaults to slog.Default()
 
 	CheckInterval      time.Duration // the time between health checks of a region; defaults to 250 ms
-	CheckTimeoutMargin time.Duration // added to a region's round-trip time to get the health check timeout; defaults to 1 s, for busy machines
-	HoldDown           time.Duration // how long a region is avoided after it proved too far behind to take over the clients; defaults to 5 s
+	CheckTimeoutMargin time.Duration // a health check times out after the region's round-trip time plus this margin; defaults to 1 s
+	HoldDown           time.Duration // how long a region is avoided after its replication lag prevented a switch to it; defaults to 5 s
 	Timeout            time.Duration // the time limit until a response begins, including retries; "Prefer: wait" extends it; defaults to 10 s
 	HeaderTimeout      time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
-	BodyTimeout        time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
-	WriteTimeout       time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min
+	BodyTimeout        time.Duration // ends an upload that averages less than 1 KiB/s for this long; defaults to 30 s
+	WriteTimeout       time.Duration // ends a response that is read at less than 1 KiB/s for this long; defaults to 1 min
 }
 
 // Console is the web console. Run keeps its data up to date until ctx ends.

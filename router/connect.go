@@ -14,9 +14,8 @@ func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
 	u.dial, u.dialSlots, u.maxDialCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
 }
 
-// maxHandshakeCooldown caps the pause between consecutive TLS handshakes. The pause is four times the last handshake's
-// duration, because slow handshakes indicate a shortage of CPU. Without a pause, handshakes would slow down requests,
-// and slower requests would need even more connections.
+// maxHandshakeCooldown caps the pause after each TLS handshake. The pause grows with the handshake's duration, so that
+// handshakes leave CPU time for requests under overload.
 const maxHandshakeCooldown = 100 * time.Millisecond
 
 // acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.

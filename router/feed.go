@@ -49,8 +49,8 @@ func (f *proxyRequest) admitFeed() bool {
 	return f.isChangeFeed
 }
 
-// rewriteQueryForOlderBuilds removes the query parameter "ticket" and renames "lastEventId" to "after", because regions
-// of an older release (528b526a) reject those two parameters.
+// rewriteQueryForOlderBuilds removes the query parameter "ticket" and renames "lastEventId" to "after". Older regions
+// reject both parameters.
 func (f *proxyRequest) rewriteQueryForOlderBuilds() {
 	_, query, _ := strings.Cut(string(f.originalFeedURI), "?")
 	if prefixes, after, err := api.ParseChangesQuery(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
@@ -153,8 +153,8 @@ func (p *feedBody) recheckAuthAndRegion() error {
 
 // resume reopens the change feed after the last event sent, and reports whether that succeeded within Config.Timeout.
 //
-// It never resumes a feed with keys that are pinned to the old or the new region. Only one region reports changes of
-// such keys, so the client must notice the switch.
+// It fails if watched keys are stored only in the old or the new region. The client would otherwise miss changes of
+// those keys without noticing.
 func (p *feedBody) resume() bool {
 	if p.source.includesPinnedKeys() || len(p.lastEventID) == 0 {
 		return false
@@ -184,9 +184,8 @@ func (a *response) includesPinnedKeys() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 
-// appendResumeRequest appends to the buffer b an HTTP request that resumes the change feed after the last event sent.
-// Of the client's headers it copies only Accept. In particular it omits the client's minimum version vector, which may
-// require writes that were lost with the previous region.
+// appendResumeRequest appends an HTTP request that resumes the change feed after the last event sent. It omits the
+// client's minimum version vector, which may require writes that were lost with the previous region.
 func (f *proxyRequest) appendResumeRequest(b []byte, t destination) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
 	b = appendHeaderField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))

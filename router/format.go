@@ -27,9 +27,8 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 		", and no other region can take the request. Repeat it when that region is upgraded."}
 }
 
-// requiredFormat returns the data format version that a region may need for this request, and a description of that
-// version's features for error messages. It also covers routes that older regions lack, because their 404 would mislead
-// the client.
+// requiredFormat returns the data format version that a region must support to serve this request. It also describes
+// that version's features, for error messages.
 func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	switch {
 	case request.IsErasurePath(f.path):
@@ -42,12 +41,9 @@ func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	return format.Deletion, "deletions, X-Expires or If-Match"
 }
 
-// checkFormatSupported returns errOlderBuild if the region at the other end of the connection is too old for the
-// request.
-//
-// A region can be downgraded between two health checks, but not without closing its connections. So the format is
-// queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
-// connections open, the health checks detect the downgrade.
+// checkFormatSupported returns errOlderBuild if the region is too old for the request. It asks the region once per
+// connection, because a downgrade restarts the region and closes its connections. Behind a proxy that keeps connections
+// open, the health checks detect the downgrade instead.
 func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 	needs, _ := f.requiredFormat()
 	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.formatVersion.Load())) >= needs {

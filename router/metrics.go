@@ -20,8 +20,7 @@ const (
 	rerouteAtStartup      = "start"      // the first choice of a region after startup
 )
 
-// rerouteReason returns why clients are switched from one region to another. The parameters from and to are region
-// indexes, and the parameter was holds the state of the region being left.
+// rerouteReason returns why clients are switched between the regions with the given indexes.
 func rerouteReason(from, to int, was candidateRegion) string {
 	switch {
 	case !was.ready:
@@ -36,7 +35,7 @@ func rerouteReason(from, to int, was candidateRegion) string {
 	return rerouteToCloserRegion
 }
 
-const numStatusClasses = 6 // 1xx to 5xx, and class 0 for a client that disconnected
+const numStatusClasses = 6 // HTTP status classes 1xx to 5xx, plus one for disconnected clients
 
 // metrics holds the router's metrics in slices by region index where possible, so that requests need no label lookups.
 type metrics struct {

@@ -26,9 +26,9 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	hop := hopByHopHeaders(r.PeekAll("Connection"))
 	for name, value := range r.AllInOrder() {
 		switch {
-		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the router has already read the whole body
+		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // these headers apply only to the client's connection
 		case string(name) == minVersionVectorHeader && raised != "":
-		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // authorize has deleted the header, but AllInOrder still yields it
+		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // fasthttp's iterator still yields this header after it was deleted
 		default:
 			b = appendHeaderField(b, name, value)
 		}
@@ -47,8 +47,8 @@ func appendHeaderField[T string | []byte](b []byte, name, value T) []byte {
 	return append(append(b, value...), "\r\n"...)
 }
 
-// raiseMinVector returns the client's X-Min-Version-Vector (own) merged with the version vector v. It returns "" if the
-// header must be forwarded unchanged, because there is nothing to merge or the header is invalid.
+// raiseMinVector merges the version vector v into the client's X-Min-Version-Vector. It returns "" if there is nothing
+// to merge or the header is invalid.
 func raiseMinVector(own []byte, v crdt.Vector) string {
 	if v == nil {
 		return ""

@@ -45,9 +45,8 @@ func (r *Router) serveLocalRoute(req *fasthttp.RequestCtx, path string) {
 	})
 }
 
-// validateLocalRouteRequest refuses a request for one of the router's own routes, and returns false, if it has a parameter or
-// header that the route would silently ignore. Forwarded requests are validated by the region, whose build may know
-// more parameters.
+// validateLocalRouteRequest checks a request that the router serves itself. If the request has an unsupported parameter
+// or header, it writes an error response and returns false.
 func validateLocalRouteRequest(req *fasthttp.RequestCtx) bool {
 	uri, _ := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	err := api.CheckRouterRequest(&req.Request.Header, uri)
@@ -75,13 +74,13 @@ func (r *Router) adaptHandler(h http.Handler) fasthttp.RequestHandler {
 	adapted := fasthttpadaptor.NewFastHTTPHandler(h)
 	return func(req *fasthttp.RequestCtx) {
 		defer r.recoverPanic(req, nil)
-		body, refusal := readBody(req, maxBodyBytes) // the adapter would read the body without a size limit
+		body, refusal := readBody(req, maxBodyBytes) // limit the body here, because fasthttp's net/http adapter does not
 		if refusal != nil {
 			refuse(req, *refusal)
 			return
 		}
 		if _, err := url.ParseRequestURI(string(req.Request.Header.RequestURI())); err != nil {
-			refuse(req, refusalForReadError(err)) // the adapter would respond with 500
+			refuse(req, refusalForReadError(err)) // fasthttp's net/http adapter would report this client error as 500
 			return
 		}
 		req.Request.SetBodyRaw(body)

@@ -23,7 +23,7 @@ import (
 func findPinnedPrefix(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
-		return "", "", nil // these routes never contain a pinned key; every other path, even a misspelled one, might
+		return "", "", nil // these routes have no key that could be pinned to a region
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
@@ -51,9 +51,8 @@ func pathTemplate(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// checkPathKeyResidency keeps a key that is pinned to a region from being sent elsewhere. If the key in the path is
-// pinned to another region, it refuses the request and returns false. If the key is pinned to the router's own region,
-// it restricts the request to that region. It does the same for an unknown route, whose path may contain any key.
+// checkPathKeyResidency refuses the request, and returns false, if the key in the path is pinned to another region. If
+// the key is pinned to the router's region, or cannot be determined, the request is restricted to the router's region.
 func (f *proxyRequest) checkPathKeyResidency() bool {
 	if len(f.Pins()) == 0 {
 		return true
@@ -126,8 +125,7 @@ func (f *proxyRequest) wouldViolateResidency(region string) bool {
 	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinnedKeys(region) || f.watchesPinnedKeys(region))
 }
 
-// watchesPinnedKeys reports whether the request is a change feed that involves region-pinned keys: a watched prefix is
-// itself pinned, or includes keys that are pinned to the given region.
+// watchesPinnedKeys reports whether a change feed request names a pinned key prefix, or covers keys pinned to region.
 func (f *proxyRequest) watchesPinnedKeys(region string) bool {
 	if f.path != request.ChangesPath {
 		return false
@@ -139,8 +137,7 @@ func (f *proxyRequest) watchesPinnedKeys(region string) bool {
 	})
 }
 
-// listsPinnedKeys reports whether the request is a listing that involves region-pinned keys: the query contains such a
-// key, or the range includes keys that are pinned to the given region.
+// listsPinnedKeys reports whether a list request names a pinned key, or covers keys pinned to region.
 func (f *proxyRequest) listsPinnedKeys(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {

@@ -16,9 +16,8 @@ import (
 // that a stale file cannot leak pinned data to another region (I11).
 func (r *Router) Pins() data.Pins { return *r.table.pinnedPrefixes.Load() }
 
-// refreshPinnedPrefixes fetches the region's list of pinned key prefixes, if the list's digest has changed. The health
-// check passes only after this has succeeded, so the router knows the data residency rules before it sends requests
-// there.
+// refreshPinnedPrefixes fetches the region's data residency rules if their digest has changed. It is part of the health
+// check, so a region gets no requests before the router knows its rules.
 func (p *healthChecker) refreshPinnedPrefixes(ctx context.Context, digest string) error {
 	if p.pinnedPrefixesDigest != nil && *p.pinnedPrefixesDigest == digest {
 		return nil
@@ -45,9 +44,8 @@ func (p *healthChecker) refreshPinnedPrefixes(ctx context.Context, digest string
 	return nil
 }
 
-// mergePinnedPrefixes recomputes which key prefixes are pinned to which region, from the regions' reports and
-// topology.yaml. If reports disagree, the nearest region's report wins. A prefix that topology.yaml unpins stays pinned
-// as long as the region that stores its keys still reports it.
+// mergePinnedPrefixes combines the data residency rules from topology.yaml and from all regions. If regions disagree,
+// the nearest wins. A rule removed from topology.yaml remains while the region that stores its keys reports it.
 func (w *regionTable) mergePinnedPrefixes() {
 	var all data.Pins
 	for _, r := range w.regions {

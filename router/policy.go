@@ -10,13 +10,13 @@ import (
 // candidateRegion holds the properties of a region on which the routing choice depends.
 type candidateRegion struct {
 	ready        bool
-	heldDown     bool // the region is avoided, because it was recently too far behind to take over the clients
+	heldDown     bool // the region is temporarily avoided because of replication lag
 	drained      bool
 	effectiveRTT time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
 }
 
-// chooseRegion returns the index of the nearest ready region that has not been tried, or -1. A drained region is chosen
-// only as a fallback. The last resort is a held-down region, one that recently lagged behind what clients had read.
+// chooseRegion returns the index of the nearest ready region that has not been tried, or -1. Drained regions rank below
+// all normal ones, and regions with recent replication lag rank last.
 func chooseRegion(regions []candidateRegion, tried []int) int {
 	best := -1
 	for i, r := range regions {
@@ -89,9 +89,8 @@ var outcomeNames = [...]string{
 
 func (o attemptOutcome) String() string { return outcomeNames[o] }
 
-// mayRetry reports whether a request may be sent to another region after an attempt with the given outcome. After an
-// error response, only one more region is tried, because the cause often affects all regions, as an unreachable leader
-// does.
+// mayRetry reports whether a request may be sent to another region after the given outcome. An error response is
+// retried only once, because its cause often affects all regions.
 func mayRetry(o attemptOutcome, safe bool, errorResponses int) bool {
 	switch o {
 	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
@@ -106,8 +105,7 @@ func mayRetry(o attemptOutcome, safe bool, errorResponses int) bool {
 	return false
 }
 
-// isReadOnly reports whether a request changes nothing, and so may be sent to several regions. An Idempotency-Key does
-// not allow that for a write, because regions do not share their keys.
+// isReadOnly reports whether a request changes nothing, and so may be sent to several regions.
 func isReadOnly(method []byte, path string) bool {
 	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read" || path == "/erasures/preview"
 }

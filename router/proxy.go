@@ -52,7 +52,7 @@ func (f *proxyRequest) proxy() {
 	if !f.checkPathKeyResidency() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
 		return
 	}
-	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen stock, so a retry elsewhere would just hide the real error
+	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen inventory, so do not fail over
 		f.restrictToOwnRegion()
 	}
 	limit := maxBodyBytes
@@ -137,9 +137,8 @@ func (f *proxyRequest) tryRegions() *response {
 	}
 }
 
-// minTimeForRetry returns how much time must remain before the deadline for a retry to be worthwhile. A write that is
-// retried late under overload would probably time out. The client would then get an unknown outcome instead of a
-// definite refusal.
+// minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which
+// turns a definite refusal into an unknown outcome.
 func (f *proxyRequest) minTimeForRetry(ended attemptOutcome) time.Duration {
 	switch {
 	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.upstreamOverloaded) && !f.readOnly:

@@ -25,9 +25,8 @@ func (f *proxyRequest) respond(a *response) {
 	a.release()
 }
 
-// recordResponseVector records the version vector of a response that the client is about to receive, to keep later
-// reads monotonic. It skips responses about unique names, including the 409 of an atomic batch. Their vector describes
-// the name's leader region, not the responding region.
+// recordResponseVector records a response's version vector, to keep later reads monotonic. It skips responses about
+// unique names, because their vector comes from the name's leader and not from the responding region.
 func (f *proxyRequest) recordResponseVector(a *response) {
 	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == atomicBatch && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.versionVector(); v != nil && !owners {

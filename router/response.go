@@ -12,9 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// response is the result of one attempt at a region. It holds an HTTP response unless the outcome is outcomeNotSent,
-// outcomeOlderBuild or outcomeConnBroken. A body that fits the buffer is read completely before any of it is forwarded.
-// Values are pooled.
+// response is the result of one attempt at a region: an outcome and, if the region responded, the HTTP response. A body
+// that fits the buffer is read completely before it is forwarded. Values are pooled.
 type response struct {
 	destination
 	upstream *upstream // the region's connection pool that was used: the one for requests or the one for feeds
@@ -107,7 +106,7 @@ func (a *response) classify() attemptOutcome {
 			return outcomeEscrowUnavailable
 		}
 		return outcomeUnavailable
-	case http.StatusUnauthorized: // the region rejected this router's certificate; the client is authorized
+	case http.StatusUnauthorized: // the region rejected the router's certificate, which is not the client's fault
 		return outcomeUnavailable
 	case http.StatusGatewayTimeout:
 		return outcomeGatewayTimeout

@@ -70,21 +70,21 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 // Handle serves the router's own routes and proxies all others.
 func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
-	defer r.allowedOrigins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
+	defer r.allowedOrigins.SetCORSHeaders(req) // deferred, so that these headers replace the region's CORS headers
 	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
 	if trust.ShouldClose(httpserver.AcceptedConn(req)) {
-		defer req.SetConnectionClose() // deferred until the region's headers have been copied
+		defer req.SetConnectionClose() // deferred, so that it applies after the region's response headers are copied
 	}
 	var credentials []byte
 	if path == request.ChangesPath || path == "/ticket" {
-		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // authorize deletes the header
+		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // copy the header now, because r.authorize deletes it
 	}
 	if !r.authorize(req, path) {
 		return
 	}
 	console := path == "/console" || strings.HasPrefix(path, "/console/")
 	if path == "/" {
-		defer req.Response.Header.Add("Vary", "Accept") // deferred until the region's headers have been copied
+		defer req.Response.Header.Add("Vary", "Accept") // deferred, so that it adds to the headers of the region's response
 		console = r.cfg.Console != nil && isBrowserNavigation(req)
 	}
 	if r.loopbackOnly && (console || strings.HasPrefix(path, "/router/")) && !loopback.IsHost(string(req.Request.Header.Host())) {
@@ -109,9 +109,8 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	}
 }
 
-// isBrowserNavigation reports whether req comes from a browser that is opening a page, based on an Accept header that
-// begins with text/html. Java's HttpURLConnection sends such a header too, and is excluded because it also lists
-// image/gif.
+// isBrowserNavigation reports whether a browser is opening a page: the Accept header begins with text/html. Java's
+// HttpURLConnection sends that too, but is excluded by the image/gif in its header.
 func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 	accept := string(req.Request.Header.Peek("Accept"))
 	html := accept == "text/html" || strings.HasPrefix(accept, "text/html,") && !strings.Contains(accept, "image/gif")

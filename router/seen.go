@@ -24,8 +24,8 @@ func (s seenVectors) requiredFor(region string) crdt.Vector {
 	return v
 }
 
-// record notes that region has returned the version vector v to a client. It drops the vector of each other region with
-// which this region has now caught up.
+// record notes that region has returned the version vector v to a client. It drops other regions' vectors once this
+// region has caught up with them.
 func (s seenVectors) record(region string, v crdt.Vector) {
 	if s[region] == nil {
 		s[region] = v.Clone()
@@ -39,6 +39,5 @@ func (s seenVectors) record(region string, v crdt.Vector) {
 	}
 }
 
-// discard stops requiring the version vector that clients have seen from a lost region, because that region's last
-// writes may never reach the others.
+// discard drops the version vector of a failed region. Reads must not wait for writes that may never be replicated.
 func (s seenVectors) discard(region string) { delete(s, region) }

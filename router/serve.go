@@ -49,8 +49,8 @@ type server struct {
 	current *Router
 }
 
-// switchTo checks each region once, and then directs new requests to the router r. That router's health checks run
-// until the context open ends, or until the router has been replaced and has finished its last request.
+// switchTo checks each region once, and then directs new requests to the router r. The health checks continue until
+// checksCtx ends, or until r has been replaced and is idle.
 func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	previous := s.current
 	if previous != nil {
@@ -71,7 +71,7 @@ func (s *server) switchTo(ctx, open context.Context, r *Router) {
 	s.current = r
 	s.mu.Unlock()
 	if previous != nil {
-		previous.stopStreams() // browsers then reconnect, and reach the new router's console
+		previous.stopStreams() // console and change feed clients then reconnect to the new router
 		previous.unref()
 	}
 }

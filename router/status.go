@@ -28,7 +28,7 @@ type regionStatus struct {
 	SmoothedRTT         float64   `json:"smoothed_rtt_seconds"`
 	Ready               bool      `json:"ready"`
 	NotReadyReason      string    `json:"reason,omitempty"` // why the region is not ready
-	HeldDown            bool      `json:"held,omitempty"`   // the region is avoided, because it was recently too far behind to take over the clients
+	HeldDown            bool      `json:"held,omitempty"`   // the region is temporarily avoided because of replication lag
 	Drained             bool      `json:"drained"`
 	InFlight            int       `json:"requests_under_way"`
 	ConsecutiveFailures int       `json:"consecutive_failures"`

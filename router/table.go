@@ -86,9 +86,8 @@ type destination struct {
 	minVector       crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
 }
 
-// pickRegion chooses the region for the next attempt: the preferred region if that is ready, or else the current
-// region. If that choice was already tried, it takes the nearest ready region that was not. It returns false if no
-// region is left.
+// pickRegion returns the preferred region if it is ready, and otherwise the current region. If that region was already
+// tried, it returns the nearest untried ready region, or false if there is none.
 func (w *regionTable) pickRegion(preferred string, tried []int) (destination, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -133,8 +132,8 @@ func (w *regionTable) recordServedVector(t destination, vector []byte) {
 	}
 }
 
-// abortReroute cancels a planned switch of clients to a region that has not caught up with their earlier reads in time.
-// The region is then avoided for Config.HoldDown.
+// abortReroute cancels a switch of clients to a region that lags behind what they have already read. The region is then
+// avoided for Config.HoldDown.
 func (w *regionTable) abortReroute(t destination) {
 	if !t.isCurrentRegion || t.minVector == nil {
 		return
@@ -149,8 +148,8 @@ func (w *regionTable) abortReroute(t destination) {
 	w.updateCurrentRegion(now)
 }
 
-// recordHealthCheck updates the health of the region at index i from a health check, or from a failed client request.
-// start is when the check began. The result suspect is true if the region failed the check but still counts as ready.
+// recordHealthCheck updates the health of the region at index i with the result of a check that began at start. It
+// returns true if the region failed the check but still counts as ready.
 func (w *regionTable) recordHealthCheck(i int, v checkResult, reason string, start time.Time) (suspect bool) {
 	now := time.Now()
 	w.mu.Lock()

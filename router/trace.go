@@ -21,7 +21,7 @@ func (f *proxyRequest) traceResponse(status int) {
 	if !f.trace.ShouldLog() {
 		return
 	}
-	by := f.routeAttr(f.req) // if the router itself responded, the trace may not show the route yet
+	by := f.routeAttr(f.req)
 	if f.servingRegionIndex >= 0 {
 		by = slog.String("by", f.table.regions[f.servingRegionIndex].name)
 	}

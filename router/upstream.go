@@ -22,7 +22,7 @@ import (
 
 const (
 	maxConns         = 4096             // the connection limit per region; 3,000 requests/s at a round trip of 150 ms need 450
-	maxInFlightBytes = 64 << 20         // the limit on request bodies of 4 to 64 KiB in flight to a region, which could not process more in time
+	maxInFlightBytes = 64 << 20         // the limit on the total size of mid-sized (4 to 64 KiB) request bodies in flight to one region
 	queueTimeout     = time.Second      // how long a request may wait while maxConns or maxInFlightBytes is reached
 	idleConnTimeout  = 30 * time.Second // shorter than the idle timeout of regions, so that the router closes first
 )
@@ -69,9 +69,8 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 	}
 }
 
-// sendRequest sends the encoded request, and returns the connection from which to read the response. The round trip is
-// aborted at deadline, or earlier by markUnreachable. If the client request f is not nil, sendRequest first checks that
-// the region's build supports it.
+// sendRequest sends the encoded request, and returns the connection from which to read the response before deadline. If
+// f is not nil, it first checks that the region's build supports that request.
 func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f *proxyRequest) (*conn, error) {
 	if err := u.acquireSlot(deadline); err != nil {
 		return nil, notSentError{err}
@@ -120,8 +119,8 @@ func (u *upstream) acquireSlot(deadline time.Time) error {
 	}
 }
 
-// acquireBytes waits until a body of n bytes may be sent. Only small bodies are counted, because the region queues
-// large batches itself.
+// acquireBytes waits until a body of n bytes fits within maxInFlightBytes. Large batches are exempt, because the region
+// queues them itself.
 func (u *upstream) acquireBytes(n int) error {
 	if !httpserver.IsSmallBody(n) || u.bytesInFlight.TryAcquire(int64(n)) {
 		return nil
@@ -151,8 +150,7 @@ func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 	}
 }
 
-// releaseConn ends the round trip on the connection and frees its request slot. The parameter clean says that the
-// connection can be reused: the response was read completely, and the region keeps the connection open.
+// releaseConn ends the round trip on the connection and frees its request slot. A reusable connection is pooled.
 func (u *upstream) releaseConn(c *conn, clean bool) {
 	u.endRoundTrip(c, clean && c.reader.Buffered() == 0)
 	<-u.requestSlots
@@ -175,9 +173,8 @@ func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	}
 }
 
-// markUnreachable makes the pool refuse requests until markReachable is called. It aborts the requests in flight that
-// can be retried elsewhere, or every request if the parameter all is true. It also closes the idle connections, which
-// may be dead.
+// markUnreachable closes the idle connections, and refuses new requests until markReachable is called. It aborts the
+// retryable requests in flight, or all of them if abortAll is set.
 func (u *upstream) markUnreachable(all bool) {
 	u.mu.Lock()
 	u.unreachable = true

@@ -34,8 +34,7 @@ type Writer interface {
 // ReplicationProgress reports the replication progress of this region and its peers.
 type ReplicationProgress interface {
 	Vector() crdt.Vector
-	// DatabaseRollbackCount counts how often the region's database was replaced by a stale copy, such as a restored backup,
-	// that lacks log entries that the region had already applied.
+	// DatabaseRollbackCount counts how often the database has lost applied log entries, as when a backup is restored.
 	DatabaseRollbackCount() uint64
 	// ShortenVector compacts a version vector that lists very many logs. A read that waits for the shorter vector sees the
 	// same writes as a read that waits for v.
@@ -72,9 +71,9 @@ type Config struct {
 	// HeaderTimeout bounds the time to receive the request line and headers, and the wait for a connection's first
 	// request. Defaults to 5s.
 	HeaderTimeout time.Duration
-	// BodyTimeout is the period over which a request body must arrive at 1 KiB/s or faster. Defaults to 30s.
+	// BodyTimeout ends an upload that averages less than 1 KiB/s for this long. Defaults to 30s.
 	BodyTimeout time.Duration
-	// WriteTimeout is the period over which a client must read a response at 1 KiB/s or faster. Defaults to 1m.
+	// WriteTimeout ends a response that the client reads at less than 1 KiB/s for this long. Defaults to 1m.
 	WriteTimeout time.Duration
 	// IdleTimeout bounds how long a connection is kept between requests. Defaults to 11m.
 	IdleTimeout time.Duration

@@ -50,8 +50,8 @@ func (b *batchRequest) serveAtomic() error {
 		return err
 	})
 	if err == nil {
-		// Wait for peers even if the batch claimed a handle (unique name). The quorum for that claim may consist of
-		// this region and the witness, which stores no data.
+		// Wait for peers even if a quorum has accepted the batch's unique names. That quorum may be just this region
+		// and the tie-breaking witness, which stores no data.
 		err = b.waitForAck(&result)
 	}
 	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {

@@ -38,7 +38,7 @@ func (c *httpCall) postBatch() error {
 	b.commitChunk()
 	c.setHeaders(http.StatusOK, contentNDJSON)
 	if len(b.unparsedBody) > 0 {
-		c.req.Response.Header.Del("X-Version-Vector") // The header would not cover the later chunks.
+		c.req.Response.Header.Del("X-Version-Vector") // The batch's final version vector is not known yet.
 	}
 	return c.streamOrBuffer(b.streamResults)
 }
@@ -77,11 +77,11 @@ func (b *batchRequest) parseNextChunk(n int) bool {
 	return len(b.chunkLines) > 0
 }
 
-// acquireCommitSlot waits for one of the slots that limit concurrent batch commits. A slot is held per chunk, and not while a
-// slow client reads the results.
+// acquireCommitSlot acquires the semaphore that limits concurrent batch commits. The semaphore is released after each
+// chunk of lines, so that a slow client does not hold it.
 func (b *batchRequest) acquireCommitSlot() error {
 	wait := b.api.cfg.RequestTimeout
-	if !b.streaming { // For the first chunk, this wait and the commit must both fit into the router's timeout.
+	if !b.streaming { // The response has not begun, so wait less: a router in front would time out.
 		wait /= 5
 	}
 	ctx := b.api.deadlines.withTimeout(wait, time.Now())
@@ -93,11 +93,8 @@ func (b *batchRequest) acquireCommitSlot() error {
 	}
 }
 
-// streamResults sends the results of the batch's first chunk of lines, which is already committed. It then commits each
-// further chunk and sends that chunk's results.
-//
-// The version vector of the whole batch is known only at the end, so it is sent in the last result line and as the HTTP
-// trailer X-Version-Vector. Only a batch of one chunk also has it as a header.
+// streamResults commits the rest of the batch chunk by chunk, and sends each chunk's results. The first chunk must
+// already be committed. The final version vector is sent in the last result line and as an HTTP trailer.
 func (b *batchRequest) streamResults(w io.Writer) error {
 	for {
 		if _, err := w.Write(b.responseBody); err != nil {

@@ -93,7 +93,7 @@ func (c *httpCall) setIdempotencyHash() {
 	}
 }
 
-// setIdempotencyHashFor binds the idempotency key to the given request line, the body, X-Expires and If-Match.
+// setIdempotencyHashFor hashes requestLine, the body, X-Expires and If-Match, to detect reuse of an idempotency key.
 func (c *httpCall) setIdempotencyHashFor(request string) {
 	if c.options.idempotency.Key != "" {
 		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(request)).Next(c.body)

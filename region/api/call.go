@@ -32,14 +32,14 @@ type httpCall struct {
 	key                   string
 	handleChange          handleChange
 	options               requestOptions
-	version               *encodedVector // X-Version-Vector, once known
-	dbReplacementsAtStart uint64         // how often the database had been replaced before this request read any data
-	streaming             bool           // whether the response is streamed; closing the stream then ends the call
+	version               *encodedVector // version vector of the response; nil until it is known
+	dbReplacementsAtStart uint64         // number of database rollbacks before this request read any data
+	streaming             bool           // whether the response body is sent after the handler has returned
 	cleanup               func()         // called when the call ends; may be nil
 
 	body         []byte // request body, decompressed
 	compactBody  []byte // request body as compact JSON
-	responseBody []byte // response body
+	responseBody []byte
 }
 
 const (
@@ -128,8 +128,7 @@ func (c *httpCall) checkAndExecute() error {
 
 // checkReady returns an error if the operation needs a ready region and the region is not ready.
 func (c *httpCall) checkReady() error {
-	// Read the count of database replacements before checking readiness, so that no rollback is missed: an earlier
-	// rollback fails the readiness check, and a later one changes the count.
+	// Read the rollback count first. An earlier rollback fails the readiness check, and a later one changes the count.
 	c.dbReplacementsAtStart = c.api.Positions.DatabaseRollbackCount()
 	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
@@ -174,7 +173,7 @@ func (c *httpCall) execute(op *operation) error {
 			return err
 		}
 		if op.kind == kindRead {
-			c.setVersion(c.api.Positions.Vector()) // Take the vector before the read, so that the data is at least as new.
+			c.setVersion(c.api.Positions.Vector()) // Take the version vector before reading, so that the data is at least as new as the vector.
 		}
 	}
 	if op.kind >= kindWrite {
@@ -212,8 +211,8 @@ func isJSONType(contentType []byte) bool {
 	return strings.HasPrefix(media, "application/") && strings.HasSuffix(media, "+json")
 }
 
-// waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region name in that
-// vector is an error only after the wait, because a newly added region may make itself known in the meantime.
+// waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. It waits even if the vector
+// names an unknown region, which may have just joined the cluster.
 func (c *httpCall) waitForMinVector() error {
 	if c.options.minVector == nil || c.api.Positions.Vector().Covers(c.options.minVector) {
 		return nil

@@ -20,9 +20,8 @@ import (
 // maxWatchedPrefixes limits the key prefixes of one change feed request.
 const maxWatchedPrefixes = 100
 
-// ParseChangesQuery parses the query of GET /changes. Without a prefix parameter it returns the empty prefix. EventSource
-// polyfills append lastEventId to the original URL when they reconnect, so it takes precedence over the parameter
-// "after".
+// ParseChangesQuery returns the key prefixes and the resume position in the query of GET /changes. The default prefix
+// is "". The parameter lastEventId overrides "after", because EventSource polyfills append it when they reconnect.
 func ParseChangesQuery(raw string) (prefixes []string, after string, err error) {
 	query, err := parseQuery(raw)
 	if err != nil {
@@ -120,8 +119,8 @@ func (c *httpCall) pinsOverlapping(prefixes []string) region.Pins {
 	return pins
 }
 
-// prepareFeedStartEvent returns the data of the change feed's "start" event. If some of the watched keys are pinned to (stored
-// only in) particular regions, it also lists those regions in the header X-Pinned-To.
+// prepareFeedStartEvent returns the data of the change feed's "start" event. It also sets the header X-Pinned-To, which
+// lists the regions to which watched keys are pinned.
 func (c *httpCall) prepareFeedStartEvent(pins region.Pins) []byte {
 	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))

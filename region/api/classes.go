@@ -49,8 +49,7 @@ func singleRecordRoutes() []route {
 	}
 }
 
-// These constants index the JSON members of one line of POST /batch, in the order in which parseBatchLineFields lists them.
-// Their count also sizes rawJSONFields, because no other request object has more members.
+// Indexes of a batch line's JSON members in rawJSONFields. The order must match parseBatchLineFields.
 const (
 	batchFieldID = iota
 	batchFieldKey

@@ -46,11 +46,9 @@ func (c *httpCall) setCommitHeaders(v crdt.Vector, replayed bool) {
 	}
 }
 
-// addEntriesToReplicate extends the vector v by the log entries that peers must store for the write's result r to survive
-// the loss of this region. Normally that is the write's own entry.
-//
-// A no-op, such as removing an absent tag, has no entry. Its result may depend on any earlier local write, so all of
-// this region's entries are added. Other regions' entries are left out, because those regions already store them.
+// addEntriesToReplicate adds to the vector v the log entries that peers must store before a write is acknowledged.
+// Normally that is the write's own entry. A no-op has no entry, but its result may depend on any earlier write. For a
+// no-op it therefore adds all of this region's entries; other regions already store their own.
 func (c *httpCall) addEntriesToReplicate(v crdt.Vector, r *region.Result) {
 	if p := r.Position; p != (region.Position{}) {
 		v[p.Origin] = max(v[p.Origin], p.Seq)

@@ -60,8 +60,8 @@ func (c *httpCall) restoreConflict() error {
 	return c.reapplyLostWrite(lost)
 }
 
-// fieldsOfLosingWrite returns the fields to write in order to restore the losing write to a prefs (map) record. That is normally
-// the one conflicting field. If the write lost to a deletion of the record, it is all fields of the write.
+// fieldsOfLosingWrite returns the map fields that a write lost in a conflict. That is one field, or all of the write's
+// fields if it lost to a deletion of the record.
 func fieldsOfLosingWrite(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
 		return []region.Field{newPatchField(lost.Field, lost.Loser.Value)}

@@ -30,11 +30,11 @@ func parseTime(value string) (time.Time, bool) {
 		return t, err == nil
 	}
 	for _, comment := range []string{"[", " (", " M="} { // Strip suffixes: Java and JavaScript append the zone's name, and Go appends its monotonic clock.
-		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // A comma indicates a second header value, which must not be dropped.
+		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // Keep a suffix with a comma, so that a list of several times is rejected.
 			value = before
 		}
 	}
-	if f := strings.Fields(value); len(f) == 4 && strings.HasPrefix(f[2], f[3]) { // Go repeats the offset of a zone without a name.
+	if f := strings.Fields(value); len(f) == 4 && strings.HasPrefix(f[2], f[3]) { // Go prints an unnamed zone as "+0100 +0100".
 		value = strings.Join(f[:3], " ")
 	}
 	for _, r := range [][2]string{{"GMT", "Z"}, {"UTC", "Z"}, {"Z+", "+"}, {"Z-", "-"}, {"+0000 Z", "Z"}, {" Z", "Z"}, {" +", "+"}, {" -", "-"}} {

@@ -16,7 +16,7 @@ type deadlineCache struct {
 	parent context.Context
 
 	mu        sync.Mutex
-	byTimeout map[time.Duration]sharedDeadline // stays small, because clients can ask only for timeouts of whole seconds
+	byTimeout map[time.Duration]sharedDeadline // has few entries, because clients choose timeouts in whole seconds
 }
 
 type sharedDeadline struct {

@@ -84,8 +84,8 @@ func (c *httpCall) serveInOwnerRegion(serve func(handles.AckOptions) (region.Res
 	}
 }
 
-// resolveHandleName rewrites the request to use the spelling under which the handle (unique name) is stored, usually
-// its normalized form. All spellings of a name thus get the same owning region and the same idempotency hash.
+// resolveHandleName replaces the unique name in the request by its stored Unicode spelling. Equivalent spellings are
+// then routed and deduplicated alike.
 func (c *httpCall) resolveHandleName(asked string) error {
 	name, err := c.api.Handles.StoredSpelling(c.ctx, asked)
 	if err != nil || name == c.key {
@@ -100,9 +100,8 @@ func (c *httpCall) resolveHandleName(asked string) error {
 	return nil
 }
 
-// serveOrForward serves the request if this region owns the handle (unique name), and otherwise forwards it to the
-// owning region. A request that was already forwarded is passed on only if its sender asked this region to act as a
-// relay.
+// serveOrForward serves a request for a unique name, or forwards it to the region that owns the name. A request is
+// forwarded a second time only if its sender asked for a relay.
 func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
@@ -183,8 +182,7 @@ type handleChange struct {
 	claimant string
 }
 
-// problemForHandleOutcome returns a 409 error if the result r says that the handle (unique name) is already taken, a 404 error
-// if the handle is unclaimed, and nil otherwise.
+// problemForHandleOutcome returns a 409 error if the unique name is taken, a 404 if it is unclaimed, and otherwise nil.
 func (c *httpCall) problemForHandleOutcome(name string, r region.Result, asked handleChange) error {
 	switch r.Outcome {
 	case region.HandleTaken:

@@ -67,8 +67,7 @@ func (c *httpCall) parseNameFromBody(member string) (name string, err error) {
 	return parseName(member, found[0])
 }
 
-// parseName decodes a JSON string and checks it with isValidName. The argument what names the JSON member in the error
-// message.
+// parseName decodes a JSON string and checks it with isValidName. member labels the string in the error message.
 func parseName(what string, raw []byte) (string, error) {
 	s, ok := unquoteName(raw)
 	if !ok {

@@ -47,8 +47,7 @@ func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 	return l
 }
 
-// compactJSONLine is like compactJSON for one NDJSON line. Its error has a hint if the line breaks seem to have been
-// stripped.
+// compactJSONLine validates one NDJSON line, and appends it to dst without white space.
 func compactJSONLine(dst, raw []byte) ([]byte, error) {
 	dst, err := compactJSON(dst, raw)
 	if err != nil && bytes.Contains(raw, []byte("}{")) {
@@ -70,8 +69,8 @@ func BatchLineKey(text []byte) (key string, ok bool) {
 	return unquoteName(in[batchFieldKey])
 }
 
-// lineIdempotency derives a line's idempotency key from the batch's key and the line's ID or, without an ID, its index.
-// It returns the zero value if the batch has no idempotency key.
+// lineIdempotency derives the idempotency key of one batch line from the batch's key and the line's ID. The ID defaults
+// to the line's index. The result is zero if the batch has no key.
 func (b *batchRequest) lineIdempotency(id string, raw []byte, w *region.Write) region.Idempotency {
 	if b.options.idempotency.Key == "" {
 		return region.Idempotency{}
@@ -93,7 +92,7 @@ func writeFromBatchLine(in rawJSONFields) (region.Write, error) {
 		return w, problemInvalid.withDetail("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = unquoteName(key)
-	if w.Class() == region.Handle { // Unicode normalization (NFC) may make the name longer.
+	if w.Class() == region.Handle { // Check the normalized name too, because normalization may make it too long.
 		err = cmp.Or(checkKey(region.NormalizeHandleName(w.Key)), err)
 	}
 	return w, cmp.Or(checkKey(w.Key), err)

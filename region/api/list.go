@@ -84,9 +84,8 @@ func checkListParameters(query url.Values) error {
 	return nil
 }
 
-// appendItems appends a page of records as the JSON member "items", followed by the pagination cursor. It omits records
-// whose keys were pinned to another region after they were written here, because this region must no longer serve those
-// keys.
+// appendItems appends a page of records as the JSON member "items", followed by the pagination cursor. It omits
+// leftover records whose keys are now pinned to another region.
 func (c *httpCall) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
@@ -106,8 +105,8 @@ func (c *httpCall) appendItems(b []byte, r region.Range, page region.Page) []byt
 	return c.appendNextPageCursor(b, r, page.Next)
 }
 
-// appendNextPageCursor appends the pagination cursor (the JSON members "next" and "next_region") for a page that ends at key. A
-// key that is pinned to another region must not be revealed, so the cursor then skips the whole pinned prefix instead.
+// appendNextPageCursor appends the pagination cursor for a page that ends at key. If that key is pinned to another
+// region, it must not be revealed, so the cursor points to the end of the pinned prefix.
 func (c *httpCall) appendNextPageCursor(b []byte, r region.Range, key string) []byte {
 	prefix, home := c.api.cfg.Topology().Pins.Find(key)
 	switch {

@@ -61,7 +61,7 @@ func (c *httpCall) parseOptions(write bool) (err error) {
 	}
 	for i, value := range head.PeekAll("X-Ack") {
 		asked, err := parseAck(string(value))
-		if err != nil && i == 0 { // For compatibility with released builds, only the first header must be valid.
+		if err != nil && i == 0 { // Ignore errors in repeated X-Ack headers, as earlier releases did.
 			return err
 		}
 		c.options.ack = max(c.options.ack, asked)

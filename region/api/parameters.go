@@ -16,9 +16,8 @@ import (
 // maxQueryParameters is the maximum number of query parameters that checkQuery accepts in a request.
 const maxQueryParameters = 100
 
-// CheckRouterRequest validates a request that a router serves itself instead of forwarding it. It rejects unsupported
-// query parameters and conditional (If-*) headers that would be unsafe to ignore. The error's text is meant for the
-// client. uri is the path with its query.
+// CheckRouterRequest rejects unsupported query parameters and If-* headers in a request that a router serves itself.
+// uri is the path with its query. The error's text is meant for the client.
 func CheckRouterRequest(head *fasthttp.RequestHeader, uri string) error {
 	write := !head.IsGet() && !head.IsHead()
 	for name, value := range head.All() {
@@ -64,8 +63,8 @@ func allowedQueryParameters(method, root, rest string) []string {
 	return nil
 }
 
-// checkQuery refuses the parameters that a route does not take, if the client probably expects them to have an effect. It ignores
-// others, such as cache busters and tracking parameters (decision 044).
+// checkQuery rejects unsupported query parameters that look like options of this API. It ignores other unknown
+// parameters, such as cache busters (decision 044).
 func checkQuery(method, uri string, write bool) error {
 	path, query, _ := strings.Cut(uri, "?")
 	root, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
@@ -104,8 +103,8 @@ func checkQuery(method, uri string, write bool) error {
 	return nil
 }
 
-// isHealthCheckLabel reports whether a query parameter merely labels a health check or a link. Such parameters are accepted,
-// because a load balancer would mistake a 400 for an outage.
+// isMonitoringParameter reports whether name is a query parameter with which monitoring tools tag their requests. It
+// must be accepted, because a load balancer would mistake a 400 for an outage.
 func isHealthCheckLabel(path, name string) bool {
 	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
@@ -132,9 +131,8 @@ func unknownParameterHint(name string, write bool) string {
 	return ""
 }
 
-// isLikelyMisspelling reports whether name is a likely misspelling of a word in the space-separated lists. Words in lists[i]
-// allow i typing errors, and any word allows a final s or a doubled last character. Short words belong in lists[0]:
-// "foo" is not a misspelling of "for".
+// isLikelyMisspelling reports whether name resembles a known word. wordsByMaxTypos[i] has the space-separated words
+// that match with up to i typos. Any word also matches with a final s or a doubled last character.
 func isLikelyMisspelling(name string, lists ...string) bool {
 	for edits, list := range lists {
 		for word := range strings.SplitSeq(list, " ") {

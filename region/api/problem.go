@@ -53,7 +53,7 @@ var (
 	problemUnavailable          = problemType{503, "unavailable", "The region's database is not available"}
 	problemNotLeader            = problemType{503, "unavailable", "The region is not the leader for any handle"}
 	problemNotReady             = problemType{503, "not-ready", "The region is not ready"}
-	problemNotYetWritable       = problemType{503, "unavailable", "The region cannot accept this write yet"} // Not of type "not-ready", which would make routers fail over.
+	problemNotYetWritable       = problemType{503, "unavailable", "The region cannot accept this write yet"} // Avoid the type "not-ready", on which routers fail over to another region.
 	problemNotCaughtUp          = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}
 	problemOwnerUnavailable     = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
 	problemHandleReserved       = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
@@ -133,7 +133,7 @@ func (c *httpCall) unexpectedProblem(err error) *problem {
 	}
 }
 
-// respondError sends the error response for err. That response replaces a streamed response that has not started yet.
+// respondError sends the error response for err.
 func (c *httpCall) respondError(err error) {
 	if c.streaming {
 		c.streaming = false

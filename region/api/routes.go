@@ -46,11 +46,11 @@ type opKind uint8
 
 const (
 	kindAlwaysServed opKind = iota // served in any state of the region
-	kindAuditRead                  // like the later kinds, waits until the region has applied X-Min-Version-Vector
+	kindAuditRead                  // an operator's read, such as /digest; served even if the region is not ready
 	kindRead                       // reads one record; rejected unless the region is ready
 	kindList                       // lists records; has a latency metric separate from single-record reads
 	kindChangeFeed                 // streams changes indefinitely, so it has no latency metric
-	kindReadWithBody               // a read sent as POST; its Origin header is checked, and its body is read
+	kindReadWithBody               // a read that is sent as POST, with a body
 	kindPeerRequest                // a request from another region; has no latency metric
 	kindBatch                      // a batch of writes; this and the later kinds may change data
 	kindWrite                      // a single write; the request is hashed to detect reuse of its idempotency key
@@ -124,7 +124,7 @@ func (r *resource) add(op *operation) {
 func (a *API) metricsHandler() func(*httpCall) error {
 	page := fasthttpadaptor.NewFastHTTPHandler(promhttp.HandlerFor(a.cfg.Gatherer, promhttp.HandlerOpts{}))
 	return func(c *httpCall) error {
-		if err := c.req.Request.CloseBodyStream(); err != nil { // The net/http adapter would read a body of any size.
+		if err := c.req.Request.CloseBodyStream(); err != nil { // Discard the request body, which the metrics handler would read without a size limit.
 			return readErrorProblem(err)
 		}
 		page(c.req)

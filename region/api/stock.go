@@ -21,8 +21,7 @@ func (c *httpCall) getStock() error {
 	return c.finishJSONResponse(http.StatusOK)
 }
 
-// appendStock appends the JSON members of a stock (inventory) record: its totals and, per region, the units that are on
-// sale and the units that are frozen (blocked from sale).
+// appendStock appends the JSON members of an inventory record: its totals, and each region's sellable and frozen units.
 func (c *httpCall) appendStock(b []byte, stock crdt.Stock) []byte {
 	accounts, units := c.api.Escrow.Positions.EscrowAccounts(), stock.Units()
 	shares, frozen := map[string]int64{}, map[string]int64{}
@@ -102,8 +101,7 @@ func parseStockQuantity(raw []byte) (int64, error) {
 	return n, nil
 }
 
-// releaseFrozenStock puts frozen (blocked) units of a stock back on sale. Only one designated region may do so. A key that is
-// pinned to a region is released by that region instead.
+// releaseFrozenStock puts blocked inventory back on sale. For each key, only one region may do so.
 func (c *httpCall) releaseFrozenStock() error {
 	if by := c.api.StockReleaseRegion(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
 		p := problemWrongReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", by)

@@ -23,7 +23,8 @@ func (c *httpCall) streamResponse(write func(io.Writer) error) {
 	c.req.Response.SetBodyStream(&bodyStream{httpCall: c, write: write}, -1)
 }
 
-// streamOrBuffer is like stream, but buffers the whole response for HTTP/1.0 clients, which lack chunked encoding.
+// streamOrBuffer streams the output of write to the client. For HTTP/1.0, which lacks chunked encoding, it buffers
+// instead.
 func (c *httpCall) streamOrBuffer(write func(io.Writer) error) error {
 	if c.req.Request.Header.IsHTTP11() {
 		c.streamResponse(write)

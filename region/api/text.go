@@ -40,12 +40,12 @@ func (c *httpCall) appendVersionForClass(b []byte, class region.Class) []byte {
 	return c.appendVersion(b)
 }
 
-// readText returns the text under c.key, and sets c.version to the exact version of that text.
+// readText returns the text under c.key, and reports its exact version vector in the response.
 func (c *httpCall) readText() (string, error) {
 	return readUnlessExpired(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
-		// Use the text's version only if it is ahead of the response's version. Otherwise both identify the same
-		// content, because no log entry between them edits this text.
+		// The text may include edits that are newer than the response's version vector. If so, report the text's
+		// vector.
 		if err == nil && !c.version.vector.Covers(at) {
 			c.setVersion(at)
 		}
@@ -139,8 +139,7 @@ func parseCharCount(name string, raw []byte, fallback int) (int, error) {
 	return int(n), nil
 }
 
-// problemForEditError maps the errors of text edits, and region.RetryLaterError, to error responses. It returns nil for other
-// errors.
+// problemForEditError returns the error response for a failed text edit, or nil if it does not recognize err.
 func problemForEditError(err error) *problem {
 	later := (*region.RetryLaterError)(nil)
 	switch {

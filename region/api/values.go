@@ -68,7 +68,7 @@ func (c *httpCall) changeTags(op region.Op) error {
 	})
 }
 
-// getTags responds with the current tags, which are at least as new as c.version.
+// getTags responds with the record's current tags.
 func (c *httpCall) getTags() error {
 	tags, err := readUnlessExpired(c, region.Tags, func() ([]string, bool, error) {
 		tags, err := c.api.Reader.Tags(c.ctx, c.key)
@@ -106,8 +106,8 @@ func (c *httpCall) changePrefs(fields []region.Field) error {
 	})
 }
 
-// respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
-// absent record is returned as an empty object, because a patch may leave no fields.
+// respondPrefs responds with the current fields of a preferences record. A missing record yields an empty object,
+// unless mustExist is set.
 func (c *httpCall) respondPrefs(mustExist bool) error {
 	item, err := readUnlessExpired(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Members, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)

@@ -71,10 +71,10 @@ type tableLayout struct {
 	// minSchemaVersion is the schema version that the database gets when this table's first row is written. Older builds,
 	// whose snapshots would omit the table, then refuse to open the database.
 	minSchemaVersion int32
-	ledgerCountsRows bool   // whether the write accounting (the ledger, I9) counts each row as one surviving write
+	ledgerCountsRows bool   // whether each row counts as one surviving write in the audit of writes (I9)
 	selectKeysSQL    string // query for the keys of existing records, possibly with duplicates
-	// selectRecordContentSQL is a subquery for one record's content as (name, value) rows. The enclosing query supplies the
-	// record's key in the column "wanted", and skips null values.
+	// selectRecordContentSQL is a subquery for one record's (name, value) rows. It takes the record's key from the
+	// outer column "wanted". Rows with a null value are ignored.
 	selectRecordContentSQL string
 	// selectMemberNamesSQL is a subquery for one record's sorted tag or field names. The enclosing query supplies the record's
 	// key in the column "wanted". It is "" for data classes without tags or fields.

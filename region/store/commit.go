@@ -40,7 +40,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 		if err := w.setLockTimeout(ctx, "5ms"); err != nil {
 			return err
 		}
-		defer func() { _ = w.setLockTimeout(ctx, lockTimeout) }() // If this fails, the next statement fails too.
+		defer func() { _ = w.setLockTimeout(ctx, lockTimeout) }() // A failure means a broken connection, which the next statement reports.
 	}
 	if err := w.preparePartitions(ctx, c); err != nil {
 		return err
@@ -71,8 +71,8 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	return nil
 }
 
-// appliedVectorAfter returns the region's applied version vector after the commit c, or nil if the commit changes no text
-// record. The cache needs the vector because a text is always read together with its exact version.
+// appliedVectorAfter returns the region's version vector after the commit c. Only the cache of text records needs the
+// vector, so the result is nil if c changes no text.
 func (w *Session) appliedVectorAfter(c *Commit, next LogHead) crdt.Vector {
 	if len(c.Rows.Text) == 0 {
 		return nil
@@ -87,9 +87,8 @@ func (w *Session) appliedVectorAfter(c *Commit, next LogHead) crdt.Vector {
 	return v
 }
 
-// advanceLogHeadSQL updates log_head, and fences a stale writer: if the epoch or commit count is not the expected one, it
-// calls the SQL function advance_head, which aborts the transaction (I12). Calling the function unconditionally would
-// make a small transaction 10% slower.
+// advanceLogHeadSQL updates log_head. If another process has written, it aborts the transaction by calling the SQL
+// function advance_head (I12). The call is conditional because it slows a small transaction by 10%.
 const advanceLogHeadSQL = `update log_head set
 	cycle = case when epoch = $1 and cycle = $2 then cycle + 1 else advance_head($1, $2, $3, $4, $5, $6, $7)::text::bigint end,
 	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`

@@ -88,8 +88,7 @@ func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
 	}
 }
 
-// scanCounters decodes rows of the counter table, and calls each once per counter. It expects the columns key, origin
-// and the fields of crdt.Share.
+// scanCounters calls visit once per counter in rows. The columns are key, origin and the fields of crdt.Share.
 func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) error) error {
 	var (
 		key, last string

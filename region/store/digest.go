@@ -60,7 +60,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if err != nil {
 				return err
 			}
-			if of.MinFormat() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty table that older builds lack, so that their digests still match this build's.
+			if of.MinFormat() == format.Initial || sum.Rows > 0 || class == of { // Omit newer data classes while they are empty, so that the digest matches that of older builds.
 				d.Classes[of.String()] = sum
 			}
 		}

@@ -12,10 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// lastDurableCommit identifies the last commit that the writer knows to be durable. Readers check their results against it,
-// because the database can differ in both directions. It is older if it was restored from a backup. It is newer if a
-// commit was waiting for a standby when the connection broke: that commit becomes visible, but is lost if the standby
-// is promoted.
+// lastDurableCommit identifies the last commit that the writer knows to be durable. Readers check their results against
+// it. Older data means that a backup was restored. Newer data may not have reached the standby, and could be lost in a
+// failover.
 type lastDurableCommit struct {
 	sessionID         uuid.UUID     // ID of the writer session, as stored in log_head.writer
 	sessionNumber     int64         // serial number of the writer session within this process, assigned by EnableReads
@@ -48,9 +47,8 @@ func (d *lastDurableCommit) waitSuperseded(ctx context.Context) error {
 	}
 }
 
-// readAndWaitDurable calls read, and waits until the data that read saw is durable. To identify that data, read must also
-// query the table log_head, and return its session ID and commit count. If the writer has lost its connection,
-// readAndWaitDurable waits until it reconnects, and calls read again.
+// readAndWaitDurable runs the callback read, and waits until the data that it saw is durable. The callback must return
+// the result of selectLastCommit from the same snapshot. It is run again if the writer has to reconnect.
 func (s *Store) readAndWaitDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
 	for start := s.lastDurable.Load(); ; {
 		session, commits, err := read()
@@ -66,11 +64,8 @@ func (s *Store) readAndWaitDurable(ctx context.Context, read func() (session uui
 	}
 }
 
-// waitDurable waits until the commit that a read has seen, identified by session and commits, is durable. start is the
-// last durable commit from before the read.
-//
-// It returns false if the read cannot be trusted: the read saw another writer session or data older than start, or the
-// session closed before the commit became durable.
+// waitDurable waits until the commit that a read has seen is durable. It returns false if the read must be discarded:
+// the data is older than durableBeforeRead, or the writer's session has changed or closed.
 func (s *Store) waitDurable(ctx context.Context, start *lastDurableCommit, session uuid.UUID, commits int64) (bool, error) {
 	for now := start; session == now.sessionID && commits >= start.commitCount; now = s.lastDurable.Load() {
 		if commits <= now.commitCount || now.sessionClosed {
@@ -83,8 +78,8 @@ func (s *Store) waitDurable(ctx context.Context, start *lastDurableCommit, sessi
 	return false, nil
 }
 
-// waitForNextSession waits until the writer has reconnected after the commit start. It fails if the database may have lost
-// that commit, because a reader could then return data older than the version vector of its response.
+// waitForNextSession waits until the writer has reconnected. It fails if the database may have lost the commit
+// durableBeforeRead, because reads could then go back in time.
 func (s *Store) waitForNextSession(ctx context.Context, start *lastDurableCommit) (*lastDurableCommit, error) {
 	limited, cancel := context.WithTimeout(ctx, writerReconnectTimeout)
 	defer cancel()

@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// databaseIdentityExprs are SQL expressions that identify a database by cluster ID, timeline and object IDs. A restored dump, a
-// promoted standby and a copy made from a template each differ in one of these; a file copy of the whole cluster does
-// not. The first expression that the server permits is used, because some hosted servers hide their WAL position.
+// databaseIdentityExprs are SQL expressions that identify a database, most precise first. The first one that the server
+// permits is used. The identity changes when a dump is restored, a standby is promoted or a template is copied. It does
+// not change when the cluster's files are copied.
 var databaseIdentityExprs = []string{
 	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objectIDsExpr,
 	"(select system_identifier from pg_control_system()) || '//' || " + objectIDsExpr,
@@ -23,8 +23,8 @@ var databaseIdentityExprs = []string{
 
 const objectIDsExpr = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
-// rolledBackDatabaseMarker is a database identity that matches no real database. It is stored when a rollback is detected, so
-// that the identity check fails until the region starts a new log (a new epoch).
+// rolledBackDatabaseMarker replaces the stored database identity when a rollback is detected. It matches no real
+// database, so the rollback is detected again after a restart.
 const rolledBackDatabaseMarker = "x/x/x/x"
 
 // checkDatabaseIdentity detects whether the database was replaced, for example by a restored dump. It compares the database's
@@ -59,8 +59,7 @@ func sameDatabase(was, is string) bool {
 	return true
 }
 
-// DatabaseMismatchReason describes the sign that the database was replaced or restored since the region's current log
-// began. It returns "" if there is none.
+// DatabaseMismatchReason returns why the database appears to have been replaced or restored, or "" if it does not.
 func (w *Session) DatabaseMismatchReason() string { return w.databaseMismatchReason }
 
 // RollbackSuspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
@@ -85,14 +84,11 @@ func (w *Session) SetRollbackSuspicion(ctx context.Context, d region.RollbackSus
 	return nil
 }
 
-// BeginEpoch closes the region's own log and starts a new log with the given epoch number, in one transaction. It
-// returns the same errors as Commit.
+// BeginEpoch closes the region's own log and starts a new one, in one transaction. It returns the same errors as
+// Commit.
 //
-// The old log is then treated like a peer's: it is retained (I4), and its missing tail is fetched from any region that
-// has it (I14).
-//
-// The region keeps selling from its share of the stock (its escrow account) only if the database is verified to hold
-// all earlier sales.
+// The old log is retained (I4), and entries missing from its end are fetched from peers (I14). The region keeps its
+// share of the inventory only if the database is verified to hold all earlier sales.
 func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region.RollbackSuspicion) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {

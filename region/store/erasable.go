@@ -11,9 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// valuesInKeyRangesSQL returns a query for the distinct values of column within a list of key ranges. $3 is the pagination
-// cursor, and $4 is the limit per range. from and below name the array parameters with the ranges' bounds. table must
-// end with a WHERE clause.
+// valuesInKeyRangesSQL returns a query for the distinct values of column in several key ranges. It selects up to $4
+// values per range, all greater than $3. lowerBounds and upperBounds are placeholders for arrays, such as "$1".
 func valuesInKeyRangesSQL(table, column, from, below string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
@@ -26,9 +25,8 @@ func keyRangeBounds(spans []region.KeyRange) (from, below []string) {
 	return from, below
 }
 
-// FindErasable returns up to limit records of one data class that still have rows in the key ranges being erased,
-// starting after the given key. It matches handles (unique names) by name only; HandlesByClaimant matches them by
-// holder.
+// FindErasable returns up to limit records in the key ranges being erased, starting after the given key. To find unique
+// names by their holder, use HandlesByClaimant.
 func (s *Store) FindErasable(ctx context.Context, class region.Class, spans region.ErasureRanges, after string, limit int) ([]region.ErasureMatch, error) {
 	if class == region.Handle {
 		return s.queryErasable(ctx, erasableHandlesSQL(), spans.HandleNames, after, limit)
@@ -36,9 +34,8 @@ func (s *Store) FindErasable(ctx context.Context, class region.Class, spans regi
 	return s.queryErasable(ctx, s.classes.layoutOf(class).findErasableSQL(), spans.Keys, after, limit)
 }
 
-// createClaimantIndex creates the index that lets HandlesByClaimant paginate within one claimant's handles. It replaces
-// an index of older builds, which can use the new one too. If a backup or a report is reading the table, dropping the
-// old index is left to the next start.
+// createClaimantIndex indexes unique names by their holder. It also drops the index that older builds created for this
+// purpose. If the table is in use, the drop is left to the next start.
 const createClaimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
 create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
 end if;
@@ -63,9 +60,8 @@ func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Ke
 	return page, wrapUnavailable("search for what is to be erased", err)
 }
 
-// findErasableSQL returns the query of Store.FindErasable. Its last column says whether a deletion must still be written
-// for the record. That is so if the record exists or has an expiry time. It is also so if the record has no tombstone,
-// because its leftover rows would never be garbage-collected.
+// findErasableSQL returns a query for the keys to erase, each with a flag that says whether to write a deletion. The
+// flag is false only for a record that is already deleted, has a tombstone, and has no expiry time.
 func (l *tableLayout) findErasableSQL() string {
 	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
@@ -79,10 +75,10 @@ func erasableHandlesSQL() string {
 		valuesInKeyRangesSQL("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
-// EraseConflicts deletes up to limit logged conflicts that may contain erased data: those in the given key ranges, and
-// those about a handle (unique name) that name no holder.
+// EraseConflicts deletes up to limit logged conflicts in the ranges being erased. It also deletes conflicts over unique
+// names that record no holder, because they may concern the erased user.
 //
-// If any of the erasures in ids has already finished deleting, it deletes nothing and returns region.ErrErasureStageChanged.
+// It returns region.ErrErasureStageChanged, and deletes nothing, if any of the erasures is past its deleting stage.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
 	keys, keysEnd := keyRangeBounds(spans.Keys)
 	names, namesEnd := keyRangeBounds(spans.HandleNames)
@@ -106,8 +102,8 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.E
 	return erased, wrapUnavailable("erase conflicts", err)
 }
 
-// ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
-// erasure must wait until such rows have aged out.
+// OldestUnerasableRows gives the age of rows that an erasure cannot look up by key. They may contain erased data, so
+// the erasure must wait until they are purged.
 type ErasureResidue struct {
 	OldestIdempotencyKeyAt time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
 	OldestHandleTombstones crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)

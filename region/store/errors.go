@@ -92,8 +92,8 @@ func checkFencedUpdate(action string, tag pgconn.CommandTag, err error) error {
 	return wrapUnavailable(action, err)
 }
 
-// checkCommitOutcome is like classifyCommitError, but also treats a cancelled wait for the synchronous standby as an unknown
-// outcome. Postgres reports success in that case, and only sends a notice.
+// checkCommitOutcome classifies the result of a commit. If the wait for the synchronous standby was cancelled, the
+// outcome is unknown even though Postgres reports success.
 func (w *Session) checkCommitOutcome(err error) error {
 	if err == nil && w.standbyWaitCancelled {
 		return fmt.Errorf("%w: the wait for the standby was cancelled", ErrUnknownOutcome)

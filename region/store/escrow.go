@@ -14,9 +14,8 @@ import (
 const upsertEscrowAccount = `insert into till (epoch, opened, sure) select epoch, $1, $2 from log_head where cycle = $3
 	on conflict (only_row) do update set epoch = excluded.epoch, opened = excluded.opened, sure = excluded.sure`
 
-// loadEscrowAccount reads which escrow account (share of the stock) the region sells from. If none is stored for the
-// region's current log, it uses an account named after that log, and does not assume that the database holds all of the
-// account's sales.
+// loadEscrowAccount reads which escrow account the region sells inventory from. If none is stored for the current
+// epoch, it uses that epoch's default account, with an unverified balance.
 func (w *Session) loadEscrowAccount(ctx context.Context) error {
 	w.escrowAccount = region.EscrowAccount{Name: w.head.Origin}
 	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.BalanceVerified)

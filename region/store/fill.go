@@ -10,8 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// LoadReadSet loads every row that a transaction has asked for in rows (its read set), from the cache or in one round trip to
-// the database. If the names of tags or fields must be listed first, that takes further round trips.
+// LoadReadSet fills rows with the rows that a transaction has asked to read, from the cache or the database.
 func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
 	if err := rows.ResolveMembers(recordMemberLister{w, ctx}); err != nil {
 		return err
@@ -39,8 +38,8 @@ type recordMemberLister struct {
 	ctx context.Context
 }
 
-// FieldsAfter lists the fields of the given prefs (map) records that may survive a deletion. These are the fields
-// written later than the version vector after, and the fields for which a revivable write is stored.
+// FieldsAfter lists the map fields that may survive a deletion of the given records. A field qualifies if its write is
+// not covered by the version vector after, or if it has an overwritten value that could be revived.
 func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {

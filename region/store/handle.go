@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// addReservedColumn adds the column that names the in-progress atomic batch for which a handle (unique name) is
-// reserved. It leaves the schema version unchanged; the first reservation raises the version.
+// addReservedColumn adds the column that records which atomic batch has reserved a unique name. The schema version is
+// raised only by the first reservation.
 const addReservedColumn = `do $$ begin if to_regclass('handle_reserved') is null then
 alter table handle add column reserved text collate "C";
 create index handle_reserved on handle (reserved) where reserved is not null;
@@ -25,12 +25,11 @@ end if; end $$`
 // reserved.
 const whereHandleReleased = "claimant is null and reserved is null"
 
-// selectHandles selects rows of the handle table with the columns that scanRegisters expects. It combines the claimant
-// and the reservation into one value, an encoded region.HandleState.
+// selectHandles selects unique names as last-writer-wins registers, whose value is an encoded region.HandleState.
 const selectHandles = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
 
-// handleStore stores handles (unique names). Handles are never cached, so that every read or claim reaches the database
-// and thereby checks that this process still holds the region's lock (I10).
+// handleStore stores handles (unique names). It has no cache: each database access also confirms that this process
+// still holds the region's lock (I10).
 type handleStore struct {
 	*classTable[string, crdt.Register]
 }
@@ -48,7 +47,7 @@ func newHandleStore(s *Store) handleStore {
 		queueChangedRows: putHandles, toSnapshotRow: rowFromRegister,
 		selectKeyRangeSQL: selectHandles + whereInRange("handle", "name") + " order by name",
 		selectDigestRowsSQL: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
-			fmt.Sprintf("where not (%s) or (%s) < %d", whereHandleReleased, appliedFormatSQL(), format.Erasure), // From format.Erasure on, regions purge tombstones at different times, so the digest omits them.
+			fmt.Sprintf("where not (%s) or (%s) < %d", whereHandleReleased, appliedFormatSQL(), format.Erasure), // Omit tombstones once they can be purged, because regions purge them at different times.
 	}}
 }
 

@@ -47,8 +47,8 @@ func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.
 	})
 }
 
-// queueWriteIdempotency queues an insert of the result for each newly used idempotency key. The request's conditions
-// (region.RequestFlags) are stored as one byte after the request hash, where older builds ignore them.
+// queueWriteIdempotency queues an insert of the result for each new idempotency key. The request's flags are appended
+// to its hash as one byte, which older builds ignore.
 func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	for key, cell := range cells {
 		if cell.Old.KeyAlreadyUsed() || !cell.New.KeyAlreadyUsed() {

@@ -11,11 +11,10 @@ import (
 // insertStatement holds the single-row and multi-row forms of an INSERT.
 type insertStatement struct{ singleRow, multiRow string }
 
-// newInsertStatement builds the INSERT statements for the named table. columns is a list such as "key text, seq bigint", and
-// onConflict is an optional ON CONFLICT clause.
+// newInsertStatement builds the INSERT statements for a table. columns is a list such as "key text, seq bigint".
 //
-// The multi-row form takes one array per column, and unnests them in the select list; in a FROM clause Postgres would
-// copy each array to a tuple store. Most transactions write a single row, for which arrays would double the cost.
+// The multi-row form takes one array per column. It calls unnest in the select list, where Postgres need not copy the
+// arrays. The single-row form avoids arrays, which would double its cost.
 func newInsertStatement(name, columns, onConflict string) insertStatement {
 	var names, one, several []string
 	for i, column := range strings.Split(columns, ", ") {
@@ -30,8 +29,8 @@ func newInsertStatement(name, columns, onConflict string) insertStatement {
 	return insertStatement{singleRow: statement("values (%s)", one), multiRow: statement("select %s", several)}
 }
 
-// deleteSQL returns a statement that deletes the rows identified by the given columns, with one array parameter per
-// column. It deletes by ctid, because the planner might execute a plain join in the slow order.
+// deleteSQL returns a statement that deletes many rows by key, with one array parameter per key column. It looks up the
+// rows' ctids first, because Postgres might choose a slow plan for a plain join.
 func deleteSQL(table, columns string) string {
 	var names, arrays, equal []string
 	for i, column := range strings.Split(columns, ", ") {

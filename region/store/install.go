@@ -50,7 +50,7 @@ func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
 	}
 }
 
-// WriteRows writes rows that were merged with the snapshot, and updates the write accounting (the ledger) to match.
+// WriteRows stores rows that were merged with the snapshot, and adds ledgerDelta to the audit counts of writes.
 func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRowWrites(batch, rows)
@@ -80,9 +80,8 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *pgx.Batch) error {
 
 // Commit stores the new log positions and commits the snapshot installation.
 //
-// It also corrects the ledger, which counts this region's writes by outcome, to match the rows that now exist (I9). A
-// write whose row has disappeared counts as superseded, because a snapshot does not show whether it lost a conflict. A
-// row that the ledger did not know counts as a committed write.
+// It also corrects the audit counts of this region's writes (I9). Each row that the snapshot removed counts as a
+// superseded write, and each row that it added counts as a committed write.
 func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
@@ -107,9 +106,8 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 	return nil
 }
 
-// queueDeleteEntriesBeforeGaps keeps the stored logs free of gaps. If a snapshot moves a log's position past the last entry
-// stored here, the entries in between are never fetched. The function therefore queues the deletion of that log's older
-// entries.
+// queueDeleteEntriesBeforeGaps keeps the stored logs contiguous. If a snapshot skips ahead in a log, the skipped
+// entries are never fetched, so the entries before them are deleted.
 func queueDeleteEntriesBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProgress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
@@ -118,8 +116,7 @@ func queueDeleteEntriesBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.
 	}
 }
 
-// reconcileLedgerSQL returns a statement that corrects the write accounting (the ledger) of region $1, so that its
-// count of surviving writes equals the number of rows that those writes have in the tables.
+// reconcileLedgerSQL returns a statement that corrects region $1's count of surviving writes to match the stored rows.
 func (c *dataClassStores) reconcileLedgerSQL() string {
 	return "with " + c.liveRowsCTE() + `,
 	booked as (

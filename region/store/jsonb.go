@@ -1,7 +1,7 @@
 package store
 
-// valueAsJSONB is an SQL expression that casts the column "value" to jsonb. Only values for which the cast might fail
-// go through lenient_jsonb, which costs a subtransaction.
+// valueAsJSONB is an SQL expression that converts the column "value" to jsonb. It uses a plain cast where that cannot
+// fail, and the slower function lenient_jsonb otherwise.
 const valueAsJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}'
 	and (getdatabaseencoding() = 'UTF8' or strpos(value, E'\\u') = 0) then value::jsonb else report.lenient_jsonb(value) end`
 
@@ -16,9 +16,8 @@ exception when data_exception or feature_not_supported then
 	return null;
 end $f$`
 
-// unescapeUnicode is a query that replaces the JSON escapes above U+007F in "value" by their UTF-8 bytes. Under
-// SQL_ASCII, jsonb accepts the bytes but rejects the escapes. A token is a surrogate pair, another escape, or literal
-// text.
+// unescapeUnicode is a query that replaces non-ASCII \u escapes in JSON by their UTF-8 bytes. In a SQL_ASCII database,
+// jsonb accepts the bytes but rejects the escapes.
 const unescapeUnicode = `select string_agg(case
 		when code is null or code < 128 or code between 55296 and 57343 then token[1]
 		when code < 2048 then chr(192 + code / 64) || chr(128 + (code & 63))

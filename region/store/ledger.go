@@ -21,8 +21,8 @@ func (c *dataClassStores) liveRowsCTE() string {
 	}) + ")"
 }
 
-// Ledger returns the counts of this region's writes by outcome, together with the number of their rows that still
-// exist. Both come from one database snapshot, so they must add up (I9).
+// Ledger returns the counts of this region's writes by outcome, and of the rows that remain from them. Both come from
+// one database snapshot, so that an audit can compare them (I9).
 func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err error) {
 	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
 		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {

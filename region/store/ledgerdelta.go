@@ -18,8 +18,7 @@ var (
 		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint", "")
 )
 
-// queueLedgerDelta queues the statements that add a transaction's counts of writes by outcome to the ledger table, and
-// that record the transaction's conflicts (I9).
+// queueLedgerDelta queues the statements that store a transaction's audit data: its write counts and conflicts (I9).
 func queueLedgerDelta(b *pgx.Batch, a *state.LedgerDelta) {
 	queueLedgerCounts(b, a.EventCounts)
 	queueConflictInserts(b, a.Conflicts)

@@ -54,8 +54,7 @@ func cloneLifecycleStrings(l state.Lifecycle) state.Lifecycle {
 	return l
 }
 
-// scanLifecycles decodes tombstone and expiry rows, and calls each once per record. It expects lifecycleColumns,
-// ordered by key.
+// scanLifecycles calls visit with each record's tombstones and expiry. It expects lifecycleColumns, ordered by key.
 func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle) error) error {
 	var (
 		last      string
@@ -146,8 +145,7 @@ type LifecycleRow struct {
 	crdt.Register
 }
 
-// ListRecordTombstones returns up to limit tombstones for garbage collection, starting after the given record. Every row of
-// the lifecycle table counts as a tombstone unless it holds an expiry time.
+// ListRecordTombstones returns up to limit tombstones for garbage collection, starting after the given record.
 func (s *Store) ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]LifecycleRow, error) {
 	return s.queryLifecycleRows(ctx, whereTombstone+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
 }

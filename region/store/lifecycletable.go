@@ -6,9 +6,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createLifecycleTable creates the table "life", which stores tombstones and expiry times. It also adds columns to the
-// counter table for the amounts that deletions have removed. The counter columns p and n then hold the remaining
-// increments and decrements. The schema version is unchanged; the first deletion raises it.
+// createLifecycleTable creates the table "life", which stores tombstones and expiry times. It also adds the columns
+// that deleting a counter needs. The schema version is raised only by the first deletion.
 const createLifecycleTable = `do $$ begin if to_regclass('life') is null then
 create table life (
 	class   text collate "C" not null,
@@ -43,9 +42,8 @@ const (
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
 
-// whereNotDeleted returns the SQL condition that excludes rows of table that are deleted but not yet purged. Only the
-// deletion of a very large record leaves such rows behind. That is rare, so the condition skips the per-row check if
-// the data class has no such record.
+// whereNotDeleted returns an SQL condition that excludes rows that are deleted but not yet purged. Such rows are rare,
+// so the condition first checks whether the data class has any.
 func whereNotDeleted(class region.Class, table string) string {
 	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
 		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, whereTombstoneHidesRows)

@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// ReadLog reads a page of log, starting at sequence number from. The page holds about maxBytes, and at least one entry if
-// any exists. Log returns region.ErrTrimmed if the first entry is no longer retained.
+// ReadLog reads about maxBytes of log, and at least one entry if any exists, starting at sequence number from. It
+// returns region.ErrTrimmed if that entry is no longer retained.
 func (s *Store) ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	var (
 		stored  uint64
 		records []region.EncodedEntry
 	)
-	// Read the end of the log first. An entry up to that point that the second query misses must have been trimmed.
+	// Read the log's end before its entries, to distinguish a trimmed entry from one that is not yet written.
 	batch := &pgx.Batch{}
 	batch.Queue("select coalesce(max(stored), 0) from vector where origin = $1", log.String()).
 		QueryRow(func(row pgx.Row) error { return row.Scan(&stored) })

@@ -13,9 +13,9 @@ import (
 
 // recordMemberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
 type recordMemberColumns struct {
-	nameExpr         string                   // SQL expression for the member's name, as used in state.MemberRange
+	nameExpr         string                   // SQL expression for the name of a tag, field or text run
 	orderByColumns   string                   // primary key columns that identify a tag, field or text run within its record
-	nameToColumnsSQL func(name string) string // returns SQL that converts a member's name to primary key values; the empty name sorts first
+	nameToColumnsSQL func(name string) string // returns SQL that converts a tag, field or text run name to primary key values
 }
 
 func memberColumnsOf(class region.Class) recordMemberColumns {
@@ -28,9 +28,8 @@ func memberColumnsOf(class region.Class) recordMemberColumns {
 	return recordMemberColumns{column, column, func(name string) string { return name }}
 }
 
-// ListRecordMembers returns up to limit members (tags, fields or text runs) of the given records, including deleted members
-// that are not yet purged. after is the last member of the previous page. keys must be sorted, and none may precede
-// after.Key.
+// ListRecordMembers returns the next page of the given records' tags, fields or text runs, including deleted ones that
+// are not yet purged. keys must be sorted, and must not precede the page cursor after.
 func (s *Store) ListRecordMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
 	m := memberColumnsOf(class)
 	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
@@ -40,9 +39,8 @@ func (s *Store) ListRecordMembers(ctx context.Context, class region.Class, keys 
 	return members, wrapUnavailable("list the rows of deleted records", err)
 }
 
-// gcSweepQuery returns a query, and its arguments, for the rows that garbage collection examines in this transaction
-// (rows.Sweep). The SQL in condition may use the column "hidden", a version vector as a JSON object: the record's
-// writes up to that vector are deleted.
+// gcSweepQuery returns a query for the rows that garbage collection examines in this transaction. condition may use the
+// JSON column "hidden": the version vector up to which the record's writes are deleted.
 func (c *dataClassStores) gcSweepQuery(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
@@ -55,8 +53,7 @@ func (c *dataClassStores) gcSweepQuery(rows *state.Rows, columns, condition stri
 		columns, c.layoutOf(rows.Sweep.Class).table, m.orderByColumns, m.nameToColumnsSQL("first"), m.nameToColumnsSQL("last"), condition), []any{keys, firsts, lasts, hidden}
 }
 
-// queueGCSweepReads queues a query that loads the tags or fields that garbage collection examines in this transaction
-// (rows.Sweep).
+// queueGCSweepReads queues a query for the tags or fields that garbage collection examines in this transaction.
 func (c *dataClassStores) queueGCSweepReads(b *pgx.Batch, rows *state.Rows) {
 	switch rows.Sweep.Class {
 	case region.Tags:
@@ -75,7 +72,7 @@ func rowCollector[R any](cells map[state.Member]*state.RowChange[R]) func(key, n
 	}
 }
 
-// queueGCSweepDeletes queues a statement that physically deletes the logically deleted rows in the ranges of rows.Sweep.
+// queueGCSweepDeletes queues a statement that purges the soft-deleted rows that garbage collection has selected.
 func (c *dataClassStores) queueGCSweepDeletes(b *pgx.Batch, rows *state.Rows) {
 	sql, args := c.gcSweepQuery(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
 	b.Queue("delete from "+c.layoutOf(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)

@@ -105,16 +105,14 @@ func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (
 	return keys, stoppedAt, err
 }
 
-// nextKeySQL returns a query for the first key of the table that satisfies where. The result column "hidden" is the
-// number of rows to count as skipped. OFFSET 0 makes Postgres compute that column only once. Its value is:
+// nextKeySQL returns a query for the first key that satisfies where, and for the number of rows that a listing skips at
+// that key:
 //
 //   - 0 for a live record;
 //   - 1 for a record that has expired by the time $4;
 //   - the row count, capped at $2, for a deleted record.
 //
-// Checking whether a record exists may look up its tombstones in the table "life" once per row. The query therefore
-// shadows that table with a common table expression that reads them only once, which is several times faster for a
-// large deleted record.
+// For speed, OFFSET 0 makes Postgres compute that number once, and the materialized CTE reads the tombstones once.
 func (l *tableLayout) nextKeySQL(where, order string) string {
 	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.keyColumn, "key"), l.table)
 	return fmt.Sprintf(`select key, case

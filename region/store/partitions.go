@@ -19,8 +19,7 @@ func logTableName(log crdt.Origin) string {
 	return "entry_" + strings.ReplaceAll(log.String(), ".", "_e")
 }
 
-// loadPartitions refreshes the session's cached bounds of the log partitions. It does so only if something other than
-// the session's own commits may have changed the partitions.
+// loadPartitions reloads the session's cached bounds of the log partitions, if the cache has been invalidated.
 func (w *Session) loadPartitions(ctx context.Context) error {
 	changes := w.store.partitionGeneration.Load()
 	if w.loadedPartitionGeneration == changes {

@@ -40,11 +40,10 @@ func (s *Store) RegisterAndListPeers(ctx context.Context, names []string) ([]Pee
 	return peers, wrapUnavailable("read peers", err)
 }
 
-// SavePeers inserts or updates the peers' rows. If a peer's log head is zero, because no status report has arrived from
-// the peer yet, the stored log head is kept.
+// SavePeers inserts or updates the peers' rows. A zero LogHead leaves the stored log head unchanged.
 func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 	batch := &pgx.Batch{}
-	// Commit asynchronously: losing the last second of peer progress in a crash only delays the work that waits for it.
+	// Commit asynchronously: if a crash loses this update, peers merely appear to lag.
 	batch.Queue("select set_config('synchronous_commit', 'off', true)")
 	for _, p := range peers {
 		head := ""

@@ -92,15 +92,13 @@ func (w *Session) UnpinUnusedPrefixes(ctx context.Context, prefixes []string) er
 	return nil
 }
 
-// ReadAllRegionPins reads the stored data residency rules of all regions: each pinned key prefix, and the region that stores
-// it.
+// ReadAllRegionPins reads which key prefixes are pinned to which region.
 func (w *Session) ReadAllRegionPins(ctx context.Context) (pins region.Pins, err error) {
 	err = w.conn.QueryRow(ctx, "select coalesce(json_object_agg(prefix, home), '{}') from known_pin").Scan(&pins)
 	return pins, wrapUnavailable("read the known pins", err)
 }
 
-// SaveAllRegionPins replaces the stored data residency rules of all regions: each pinned key prefix, and the region that
-// stores it.
+// SaveAllRegionPins replaces the stored list of which key prefixes are pinned to which region.
 func (w *Session) SaveAllRegionPins(ctx context.Context, pins region.Pins) error {
 	var prefixes, homes []string
 	for prefix, home := range pins {
@@ -127,7 +125,7 @@ func (w *Session) findPrefixesInUse(ctx context.Context, prefixes []string) (map
 	return used, wrapUnavailable("look for keys with a prefix", err)
 }
 
-// prefixesInUseSQL returns the query of Session.findPrefixesInUse. It examines one key per table and prefix.
+// prefixesInUseSQL returns a query for the tables that hold a key with one of the given prefixes.
 func (c *dataClassStores) prefixesInUseSQL() string {
 	return "select prefix, name from unnest($1::text[], $2::text[]) as wanted(prefix, spelled) cross join lateral (" +
 		c.joinSQLFragments(" union all ", func(l *tableLayout) string {

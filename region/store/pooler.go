@@ -39,8 +39,8 @@ func (s *Store) checkNoConnectionPooler(ctx context.Context, conn *pgx.Conn) err
 	if err != nil || first == conn.PgConn().PID() { // Equal PIDs mean a direct connection: a pooler announces a made-up PID.
 		return err
 	}
-	// Try to make a pooler move conn to another backend, by occupying the idle backend with a transaction. Try three
-	// times, because concurrent reads may affect which backend the transaction gets.
+	// Occupy the idle Postgres backend from a second connection, so that a pooler must move conn to another backend.
+	// Try three times, because concurrent reads may interfere.
 	for range 3 {
 		tx, err := s.pool.Begin(ctx)
 		if err != nil {

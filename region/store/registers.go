@@ -67,8 +67,8 @@ func valueOrNull(r crdt.Register) *string {
 	return &r.Value
 }
 
-// scanRegisters decodes rows of last-writer-wins registers, and calls each once per row. It expects the columns key,
-// name, value, stamp, origin, seq and ordinal.
+// scanRegisters calls visit for each last-writer-wins register in rows. It expects the columns key, name, value, stamp,
+// origin, seq and ordinal.
 func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) error) error {
 	var (
 		key, name string

@@ -18,9 +18,8 @@ const createCompletenessTable = `create table if not exists completeness (
 	until  timestamptz not null
 ) with (fillfactor = 10)`
 
-// createReportSchema creates the missing objects of the SQL schema "report". Grants and users' own views depend on its
-// views, so none is ever dropped: a later build may only append columns, by CREATE OR REPLACE. A missing privilege
-// causes only a warning.
+// createReportSchema creates the missing objects of the SQL schema "report". It never drops a view, because users'
+// grants and views depend on them. A missing privilege causes only a warning.
 const createReportSchema = `do $report$ begin
 if to_regnamespace('report') is null then create schema report; end if;
 if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + createLenientJSONB + `; end if;
@@ -34,9 +33,8 @@ func stampToTimestampSQL(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
-// completenessViewSQL is the query of the view report.complete, which shows up to what time each region's writes have been
-// applied here. It always returns at least one row, so that a user's condition over all regions is never vacuously
-// true.
+// completenessViewSQL selects, for each region, the time up to which its writes have been applied here. It always
+// includes this region, so that a check over all rows cannot pass on an empty result.
 const completenessViewSQL = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
@@ -48,11 +46,10 @@ func (l *tableLayout) reportViewSQL() string {
 		l.selectForReportViewSQL, l.class, whereIsExpiryRow)
 }
 
-// ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an outdated definition that
-// shows deleted rows or ignores the database's encoding. If the view is in use, replacing it is left to the region's
-// next start.
+// ensureViewSQL returns PL/pgSQL that creates a missing view or replaces an outdated one. A view that is in use is
+// replaced at the region's next start.
 func ensureViewSQL(name, query string) string {
-	newest := "" // a substring by which the view's current definition is distinguished from older ones
+	newest := "" // a substring that only the view's current definition contains
 	for _, part := range []string{"cleared:", "getdatabaseencoding"} {
 		if strings.Contains(query, part) {
 			newest = part
@@ -75,9 +72,8 @@ func (w *Session) createReportViews(ctx context.Context) error {
 	return wrapUnavailable("create the schema report", err)
 }
 
-// saveCompletenessSQL stores the time up to which each region's writes have been applied. The database may have been
-// rolled back since the times were computed, so the statement does nothing unless the database has applied the version
-// vector in $4 and $5.
+// saveCompletenessSQL stores the time up to which each region's writes have been applied. To guard against a
+// rolled-back database, it does nothing unless the version vector in $4 and $5 has been applied.
 const saveCompletenessSQL = `with covered as (
 	select where not exists (select from unnest($4::text[], $5::bigint[]) wanted(origin, seq) left join vector using (origin) where coalesce(applied, 0) < seq)
 ), gone as (

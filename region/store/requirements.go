@@ -9,9 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// checkDatabase returns an error if the database belongs to another region, or if it is new and its encoding cannot
-// store all of Unicode. A database that already has data opens in any encoding, and Problems reports an unsuitable one.
-// The check only reads, so it does not need the region's lock.
+// checkDatabase rejects a database that belongs to another region. It also rejects a new database whose encoding cannot
+// store all of Unicode. It only reads, so it does not need the region's lock.
 func (w *Session) checkDatabase(ctx context.Context) error {
 	var encoding, owner string
 	var hasTables bool
@@ -60,8 +59,8 @@ func (s *Store) Problems() []region.Problem {
 // may contain other applications' tables too.
 const internalTablesPattern = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
 
-// setReplicaIdentitiesSQL is the statement of ensureReplicaIdentities. It skips a table that it cannot alter, so that a
-// running backup does not delay the region's start.
+// setReplicaIdentitiesSQL sets a Postgres replica identity on each table that lacks one. It skips a table that it
+// cannot alter, so that a running backup does not delay the region's start.
 const setReplicaIdentitiesSQL = `do $$ declare t record; begin
 set local lock_timeout = '100ms';
 for t in select c.oid::regclass as name, i.indrelid is not null as has_key
@@ -76,8 +75,8 @@ loop
 end loop;
 end $$`
 
-// ensureReplicaIdentities gives a replica identity to each table that lacks one: Postgres refuses updates and deletions
-// in such a table once it is in a publication. Only schema_version is created without a primary key.
+// ensureReplicaIdentities gives each table a Postgres replica identity. Without one, updates and deletions fail once an
+// operator publishes the table for logical replication.
 func (s *Store) ensureReplicaIdentities(ctx context.Context, conn *pgx.Conn) error {
 	tables := internalTablesPattern + "|" + s.classes.joinSQLFragments("|", func(l *tableLayout) string { return l.table })
 	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, tables))

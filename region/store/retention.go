@@ -11,16 +11,14 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// firstSeqToRetainSQL is an SQL expression for the first entry of log $2 to retain. That is the requested sequence number $1
-// or, if lower, the first entry that is not yet applied. The caller's value can be too high if the database was
-// restored after the value was computed.
+// firstSeqToRetainSQL caps the trim position $1 at the first unapplied entry of log $2. This protects unapplied entries
+// if the database was restored after $1 was computed.
 const firstSeqToRetainSQL = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
 
-// DropLogPartitionsBelow drops the partitions of log that hold only entries below the sequence number keep. Every registered peer
-// must have applied those entries (I4). The last partition is dropped only if the log is closed (ended) and lies
-// entirely below keep.
+// DropLogPartitionsBelow drops the partitions of log that lie entirely below the sequence number firstToKeep. Every
+// registered peer must have applied those entries (I4). The last partition is dropped only if logClosed is set.
 //
-// If a reader holds a lock, DropLogPartitionsBelow returns an error instead of blocking the writer; call it again later.
+// If a reader holds a lock, it returns an error instead of blocking the writer; call it again later.
 func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	conn, err := s.pool.Acquire(ctx) // Use one connection, so that a failover cannot separate the check from the drop.
 	if err == nil {
@@ -56,8 +54,7 @@ func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, kee
 	return dropped, err
 }
 
-// dropLog drops the whole table of a log that is no longer written, if all its entries are applied and below the
-// sequence number keep.
+// dropLog drops the table of a closed log, if all its entries are applied and precede firstToKeep.
 func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
 	var done bool
 	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
@@ -70,17 +67,14 @@ func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin
 	if err := dropTable(ctx, conn, logTableName(log)); err != nil {
 		return false, err
 	}
-	// A region that was offline may still deliver more entries of this log. Invalidate the writer's cached list of
-	// partitions, so that it would create the table again.
+	// Invalidate the writer's partition cache, so that it recreates the dropped table if a late entry arrives.
 	s.partitionGeneration.Add(1)
 	return true, nil
 }
 
-// DeleteOldLogEntries trims a log that grows too slowly to be trimmed by whole partitions. It deletes up to limit of the oldest
-// entries below the sequence number keep.
-//
-// It stops at the first recent entry, whose commit time lies in [from, until]. A commit time later than until is
-// attributed to a wrong clock, and does not protect the entry.
+// DeleteOldLogEntries deletes up to limit of the oldest entries before firstToKeep. It is for logs that grow too slowly
+// to be trimmed by whole partitions. It stops at the first entry committed between keepFrom and keepUntil; a later
+// commit time is taken for a clock error.
 func (s *Store) DeleteOldLogEntries(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+logEntriesSQL(log)+` and seq < `+firstSeqToRetainSQL+` order by seq limit $5)
 		delete from `+logEntriesSQL(log)+` and seq < (

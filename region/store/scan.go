@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
-// A rowScanner decodes the result of a query, and passes every decoded value to the callback each. The result must be
-// ordered by key, and then by tag or field name.
+// A rowScanner decodes a query result, and calls visit for each value. The rows must be ordered by key, and then by tag
+// or field name.
 type rowScanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 
 // collectByKey scans rows and groups them by key.
@@ -37,7 +37,7 @@ func newOriginScanner(to *crdt.Origin) *originScanner {
 // ScanBytes implements pgtype.BytesScanner.
 func (c *originScanner) ScanBytes(name []byte) (err error) {
 	o, ok := c.parsedByName[string(name)]
-	if !ok && len(name) > 0 { // The name is empty in the sentinel row at the start of a text, which no log wrote.
+	if !ok && len(name) > 0 { // The placeholder row at the start of a text record has an empty log name.
 		if o, err = crdt.ParseOrigin(string(name)); err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ type LogHead struct {
 	MaxPurgedStamp crdt.Stamp // upper bound of the timestamps of all garbage-collected tombstones
 	CommitCount    int64      // number of writer transactions so far; serves as the fencing token
 
-	MaxAppliedFormat format.Version // newest log format that any transaction has applied; 0 if that is older than format.Deletion
+	MaxAppliedFormat format.Version // newest log format applied so far; 0 for formats before format.Deletion
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -41,12 +41,12 @@ type Session struct {
 
 	head                   LogHead
 	schemaVersion          int32 // lower bound of the database's schema version
-	commitCountAtOpen      int64 // head.Commits when the session opened
+	commitCountAtOpen      int64 // commit count when the session opened
 	sessionNumber          int64 // serial number of this session within the process; 0 until EnableReads assigns it
 	positions              map[crdt.Origin]region.LogProgress
 	previousSessionID      uuid.UUID // ID of the session that committed last before this one opened
 	databaseIdentitySQL    string    // SQL expression that identifies the database, using only functions that this server permits
-	databaseMismatchReason string    // sign that the database was replaced since the current log began, or ""
+	databaseMismatchReason string    // why the database appears to have been replaced, or ""
 	rollbackSuspicion      region.RollbackSuspicion
 	escrowAccount          region.EscrowAccount
 	syncedWithPeers        bool
@@ -56,16 +56,14 @@ type Session struct {
 
 	lastPartitionEndSeqs      map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
 	partitionBytesLeft        map[crdt.Origin]int64 // bytes until each log's current partition is split
-	loadedPartitionGeneration int64                 // value of Store.partitionGeneration when lastPartitionEndSeqs was loaded
+	loadedPartitionGeneration int64                 // generation of the cached partition bounds; they are stale once Store.partitionGeneration differs
 }
 
-// AcquireWriterSession opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
-// state may not be durable until ConfirmDurable returns.
+// AcquireWriterSession takes the region's lock, migrates the schema, and reads the log positions. That state may not be
+// durable until ConfirmDurable returns.
 //
-// The wait for the lock is limited by timeout. Waiting is needed because the Postgres backend of a dead process holds
-// the lock until its last transaction ends. If this Store's own previous connection still holds the lock after the
-// timeout, the error is region.ErrUnavailable. If another process holds it, the error is region.ErrFenced and names
-// that process.
+// It waits up to timeout for the lock, which a dead process holds until its last transaction ends. It then returns
+// region.ErrFenced if another process holds the lock, or region.ErrUnavailable if this Store's previous session does.
 func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration) (*Session, error) {
 	w := &Session{store: s, id: uuid.New()}
 	var err error
@@ -87,9 +85,8 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 	return w, nil
 }
 
-// ConfirmDurable makes the state that the session has read durable. An earlier commit whose wait for the standby was
-// interrupted may exist on this server only. An empty commit suffices, because it becomes durable only after all
-// earlier commits (I1). ConfirmDurable returns the same errors as Commit.
+// ConfirmDurable waits until all earlier commits are durable, including any that have not reached the standby (I1). It
+// commits an empty transaction, because commits become durable in order. It returns the same errors as Commit.
 func (w *Session) ConfirmDurable(ctx context.Context) error {
 	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}}); err != nil {
 		return err
@@ -111,8 +108,8 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
 		return err
 	}
-	// These settings must follow the migrations, each of which ends with RESET ALL. Opening a session needs to write
-	// even if the hosting provider has made the database read-only; ConfirmDurable undoes that override.
+	// Set these after the migrations, which reset all settings. Read-only mode is switched off until ConfirmDurable, so
+	// that a session can open even if the hosting provider has made the database read-only.
 	if _, err := w.conn.Exec(ctx, "set lock_timeout = '"+lockTimeout+"'; set default_transaction_read_only = off"); err != nil {
 		return wrapUnavailable("set lock_timeout", err)
 	}
@@ -148,9 +145,8 @@ func (w *Session) setLockTimeout(ctx context.Context, timeout string) error {
 	return wrapUnavailable("set lock_timeout", err)
 }
 
-// lockHeldError returns an error that names the holder of the region's lock. The holder may be the backend of this
-// Store's previous session, still waiting for its disk; then the error is temporary, and no other process needs to be
-// stopped.
+// lockHeldError returns an error that names the holder of the region's lock. The error is temporary if the holder is
+// this Store's previous session.
 func (w *Session) lockHeldError(ctx context.Context, timeout time.Duration) error {
 	var pid uint32
 	var who string
@@ -176,8 +172,7 @@ func (w *Session) EnableReads() {
 	w.publishDurableLogHead(w.head)
 }
 
-// publishDurableLogHead records the log head after a durable commit, and notifies readers that wait for the commit to be
-// durable.
+// publishDurableLogHead records the log head after a durable commit, and wakes the readers that wait for it.
 func (w *Session) publishDurableLogHead(to LogHead) {
 	w.head = to
 	if w.sessionNumber > 0 {
@@ -229,9 +224,8 @@ func (w *Session) Ping(ctx context.Context) error {
 	return wrapUnavailable("ping", w.conn.Ping(ctx))
 }
 
-// loadLogHead reads the position of the region's own log from the table log_head, and initializes that table in a new
-// database. A new database is marked as possibly missing writes (region.SuspectEmptyDatabase), because it may replace a lost
-// database.
+// loadLogHead reads the position of the region's own log, or initializes it in a new database. A new database may be
+// replacing a lost one, so it is marked as possibly missing writes.
 func (w *Session) loadLogHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)

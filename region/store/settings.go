@@ -25,8 +25,8 @@ func connSettings() map[string]string {
 	}
 }
 
-// enableSeqScan is the first statement of a transaction that reads whole tables. Without it Postgres still scans
-// sequentially, but the cost penalty dwarfs all other costs, and the planner may sort where a hash table would do.
+// enableSeqScan re-enables sequential scans for a transaction that reads whole tables. While they are disabled, their
+// cost penalty makes the planner choose poor plans for such queries.
 const enableSeqScan = "set local enable_seqscan = on"
 
 // enforceSettings applies, after connecting, the settings that startup parameters cannot guarantee:

@@ -70,8 +70,7 @@ func (c *dataClassStores) rowEstimateSQL() string {
 	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
-// minFormatSQL returns an SQL expression for the oldest format version that can represent every data class that has
-// rows. The receiver of a snapshot must support that version.
+// minFormatSQL returns an SQL expression for the data format version that the receiver of a snapshot must support.
 func (c *dataClassStores) minFormatSQL() string {
 	return "greatest(1, " + c.joinSQLFragments(", ", func(l *tableLayout) string {
 		if l.class.MinFormat() == format.Initial {
@@ -98,8 +97,7 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	}
 }
 
-// snapshotRows runs the query sql for a key range of one data class, and yields the rows. It omits keys pinned to this
-// region, which must not leave it. toSnapshotRow converts a scanned value to a state.Row.
+// snapshotRows yields the rows that the query sql selects in a key range. It omits keys that must stay in this region.
 func snapshotRows[R any](s *Snapshot, class region.Class, keys keyRange, sql string, scan rowScanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		rows, _ := s.tx.Query(s.ctx, sql, keys.exclusiveStart, keys.inclusiveEnd)

@@ -21,9 +21,8 @@ func whereInRange(table, column string) string {
 	return fmt.Sprintf(" where %[2]s > $1 and %[2]s <= coalesce(nullif($2, ''), (select max(%[2]s) from %[1]s))", table, column)
 }
 
-// classRows yields the data rows of one data class, merged in key order with its tombstone and expiry rows. A
-// connection runs one query at a time, so classRows buffers a page of the latter, and then streams the data rows of the
-// same key range.
+// classRows yields the data rows, tombstones and expiries of one data class, in key order. A connection runs one query
+// at a time, so it buffers the tombstones and expiries page by page while it streams the data rows.
 func (s *Snapshot) classRows(c dataClassStore) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for keys := (keyRange{}); ; {
@@ -39,8 +38,7 @@ func (s *Snapshot) classRows(c dataClassStore) iter.Seq2[state.Row, error] {
 	}
 }
 
-// yieldMergedByKey yields the tombstone and expiry rows in parts, merged in key order with the data rows. It reports whether
-// the iteration should continue.
+// yieldMergedByKey yields lifecycleRows and rows, merged in key order. It returns false if the iteration must stop.
 func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
 	for row, err := range rows {
 		for ; len(parts) > 0 && err == nil && parts[0].Key <= row.Key; parts = parts[1:] {
@@ -60,8 +58,8 @@ func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row,
 	return true
 }
 
-// readLifecyclePage returns the next page of tombstone and expiry rows, and the key range of that page. It omits the
-// markers for rows that are deleted but not yet purged, because a snapshot does not contain those rows.
+// readLifecyclePage returns the next page of tombstone and expiry rows, and the page's key range. A snapshot has no
+// soft-deleted rows, so the markers that hide such rows are omitted too.
 func (s *Snapshot) readLifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
 	keys.exclusiveStart = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",

@@ -12,7 +12,7 @@ import (
 // FirstRetainedSeqs returns the sequence number of the oldest retained entry of each log, or the log's end plus one if no
 // entry is retained.
 func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
-	// Read the ends of the logs first, because entries may be appended meanwhile.
+	// Read the logs' ends first. Otherwise an entry appended to an empty log meanwhile would appear to be trimmed.
 	floors, err := readVector(ctx, s.pool, "select origin, stored + 1 from vector")
 	if err != nil {
 		return nil, wrapUnavailable("read where the logs end", err)
@@ -53,8 +53,8 @@ type firstSeqCache struct {
 	firstSeqByPartition map[string]uint64
 }
 
-// firstSeq returns the lowest stored sequence number of log, or end if the log is empty. Planning a query over all
-// partitions is slow, so they are searched only if the first partition is empty, as after a snapshot was installed.
+// firstSeq returns the lowest stored sequence number of log, or end if the log is empty. It tries the first partition
+// alone, because a query over all partitions is slow.
 func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first logPartition, end uint64) (uint64, error) {
 	for _, table := range []string{first.name, first.parentTable} {
 		var seq *uint64
@@ -78,7 +78,7 @@ type RowCounts struct {
 // maxExactRowCount is the number of rows up to which a count is exact. Above it, the last vacuum's estimate is used.
 const maxExactRowCount = 10_000
 
-// conflictCountCTE estimates the number of conflicts from the first and last ID of each epoch (see region.ConflictID).
+// conflictCountCTE estimates the number of logged conflicts from the ranges of their sequential IDs.
 const conflictCountCTE = `
 	with recursive spans as (
 		select min(id) as first from conflicts

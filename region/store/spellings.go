@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// unnormalizedNameIndex indexes the handles (unique names) that older builds stored without Unicode normalization
-// (region.NormalizeHandleName). The index stays small, because new handles are always normalized.
+// unnormalizedNameIndex indexes the unique names that older builds stored without Unicode normalization. It stays
+// small, because new names are always normalized.
 type unnormalizedNameIndex struct {
 	loaded           atomic.Bool
 	mu               sync.RWMutex

@@ -59,11 +59,8 @@ func (w *Session) partitionOf(ctx context.Context, e *region.Entry) (p logPartit
 	return p, bytes, err
 }
 
-// splitPartition shrinks the partition p to end before the log entry e, and creates a new partition for the rest of the
-// range.
-//
-// If p was the log's last partition, it also adds a full-size partition at the end. This build and older ones assume
-// that the last partition spans EntriesPerPartition entries.
+// splitPartition ends the partition p before the log entry e, and creates a new partition for the rest of p's range. A
+// log's last partition must have the full size, so splitting the last one also appends a full-size partition.
 func (w *Session) splitPartition(ctx context.Context, p logPartition, e *region.Entry) error {
 	end, size := w.endOfPartition(e.Seq), w.store.cfg.EntriesPerPartition
 	err := pgx.BeginFunc(ctx, w.conn, func(tx pgx.Tx) error {

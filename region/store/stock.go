@@ -49,7 +49,7 @@ func newStockTable(s *Store) *classTable[string, crdt.Stock] {
 		tableLayout: tableLayout{
 			class: region.Stock, table: "stock", createSQL: createStockTables,
 			selectKeysSQL:          "select key from stock",
-			selectRecordContentSQL: "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The recursive query of readRecords requires the default collation.
+			selectRecordContentSQL: "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The collation must match that of the enclosing recursive query.
 			selectForReportViewSQL: selectUnsoldStock,
 		},
 		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeysSQL: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},

@@ -57,8 +57,7 @@ type Store struct {
 	writerPID           atomic.Uint32 // process ID of the Postgres backend of the latest session
 
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
-	// partitionGeneration is incremented to invalidate cached information about the log partitions. Ordinary commits, and
-	// drops of a log's oldest partitions, leave that information valid and do not increment it.
+	// partitionGeneration is incremented to invalidate all cached information about the log partitions.
 	partitionGeneration atomic.Int64
 	firstSeqs           atomic.Pointer[firstSeqCache]
 	walPositionHidden   atomic.Bool // whether the server refuses to report its WAL position
@@ -103,7 +102,7 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
 	}
-	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // Do this first, because each migration updates the table schema_version.
+	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // The migrations update a table without a primary key, which may need a replica identity.
 		return err
 	}
 	files, err := fs.Sub(migrationFiles, "schema")
@@ -124,7 +123,7 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
 			"or give this one an empty database, and it installs a peer's snapshot", version, known)
 	}
-	if version >= electionSchemaVersion { // Later versions are set by raiseSchemaVersion, and have no migration.
+	if version >= electionSchemaVersion { // Schema versions from here on only lock out older builds, and need no migration.
 		return nil
 	}
 	if err := m.MigrateTo(ctx, electionSchemaVersion-1); err != nil {

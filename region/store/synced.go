@@ -6,10 +6,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// createPeerSyncTable creates the table that records whether the database has caught up with its peers.
-//
-// It needs no new schema version, although older builds ignore the table. The flag is valid for one epoch of the
-// region's log only, and older builds also start a new epoch when they detect a restore.
+// createPeerSyncTable creates the table that records whether the database has caught up with its peers. The flag is
+// valid for one log epoch only. A detected restore starts a new epoch, so older builds can safely ignore the table.
 const createPeerSyncTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
@@ -35,8 +33,8 @@ func (w *Session) loadPeerSyncState(ctx context.Context) error {
 	return wrapUnavailable("read whether the database is synced", err)
 }
 
-// SyncedWithPeers reports whether this database has caught up with its peers at least once, and has shown no sign of a restore
-// since. If so, it has applied every deletion whose tombstone the peers may have garbage-collected.
+// SyncedWithPeers reports whether this database has caught up with its peers since it was created or restored. If so,
+// it has not missed a deletion whose tombstone was purged.
 func (w *Session) SyncedWithPeers() bool { return w.syncedWithPeers }
 
 // SetSyncedWithPeers stores whether the database has caught up with its peers. It returns region.ErrFenced if another process
@@ -50,12 +48,11 @@ func (w *Session) SetSyncedWithPeers(ctx context.Context, synced bool) error {
 	return nil
 }
 
-// UnsyncedLogsStableUpTo returns, for each unsynced log, the highest position ever known to be stable (applied by all regions).
-// A log is unsynced if its region wrote it before catching up with the peers. The caller must not modify the vector.
+// UnsyncedLogsStableUpTo returns how far all regions have applied certain logs: those that a region wrote before it had
+// caught up with its peers. The caller must not modify the vector.
 func (w *Session) UnsyncedLogsStableUpTo() crdt.Vector { return w.unsyncedLogsStableUpTo }
 
-// SetUnsyncedLogsStableUpTo stores how far all regions have applied each unsynced log, that is, each log that a region wrote
-// before catching up with its peers.
+// SetUnsyncedLogsStableUpTo stores how far all regions have applied the logs written by regions that had not caught up.
 func (w *Session) SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error {
 	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
 		on conflict (only_row) do update set stable = excluded.stable`, stable.String())

@@ -11,8 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// classTable is the generic implementation of dataClassStore, used for every data class but text. K identifies a row: by its
-// key, or by its key and tag or field name (state.Member). R is the row's value.
+// classTable stores the rows of one data class. K is the type that identifies a row, and R is the type of its value.
 type classTable[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
@@ -57,7 +56,7 @@ func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
 // keyScanPageSize is the number of rows that queueKeyScan reads at once, which takes about a millisecond.
 const keyScanPageSize = 1000
 
-// queueKeyScan queues a query for the next page of the table's keys, until the cache knows which keys exist.
+// queueKeyScan queues a query that loads the next page of the table's keys into the cache, unless all are loaded.
 func (t *classTable[K, R]) queueKeyScan(b *pgx.Batch) {
 	after, more := t.cache.KeyScanPosition()
 	if !more {

@@ -53,8 +53,7 @@ var (
 	deleteTags = deleteSQL("tags", "key text, tag text, origin text")
 )
 
-// putTags queues the inserts and deletes for the changed tags. Each row identifies a write that added the tag (a CRDT
-// dot). A tag has at most one row per originating log.
+// putTags queues the inserts and deletes for the changed tags. A tag has one row for each log that added it.
 func putTags(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
 	var put, gone struct {
 		keys, tags, origins []string
@@ -81,8 +80,7 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
 	}
 }
 
-// scanTags decodes rows of the tags table, and calls each once per tag. It expects the columns key, tag, origin,
-// ordinal and seq.
+// scanTags calls visit once per tag in rows. It expects the columns key, tag, origin, ordinal and seq.
 func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) error {
 	var (
 		key, tag, lastKey, lastTag string

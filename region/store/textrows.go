@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// scanTexts decodes rows of the text_run table, and calls each once per text. It expects textColumns, ordered by key.
+// scanTexts calls visit once per text record in rows. It expects textColumns, ordered by key.
 func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error) error {
 	var (
 		key, last            string
@@ -98,8 +98,7 @@ func (c *textRunBatch) add(key string, r *text.Run) {
 	c.precedingCharIDs = append(c.precedingCharIDs, nullIfEmpty(formatCharID(r.After)))
 }
 
-// logName returns the name of the log o for an SQL column. It returns "" for the zero Origin, which the sentinel row at
-// the start of a text has.
+// logName returns the name of the log o for an SQL column, or "" for the zero Origin.
 func logName(o crdt.Origin) string {
 	if o == (crdt.Origin{}) {
 		return ""

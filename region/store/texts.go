@@ -36,8 +36,7 @@ create table text_run (
 create index text_run_open on text_run (key) where ` + whereTextRunNeedsGC + `;
 end if; end $$`
 
-// visibleTextRunsSQL returns a subquery for the table text_run that excludes the rows of deleted texts that are not yet
-// purged.
+// visibleTextRunsSQL returns a subquery for the rows of the table text_run that are not soft-deleted.
 func visibleTextRunsSQL() string {
 	return "(select * from text_run where " + whereNotDeleted(region.Text, "text_run") + ") text_run"
 }
@@ -47,8 +46,7 @@ func textValuesSQL() string {
 	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleTextRunsSQL() + " group by key"
 }
 
-// whereTextRunNeedsGC is the SQL condition for the rows of a text that still hold removed characters or merge metadata,
-// which garbage collection (text.Document.Collect) may drop.
+// whereTextRunNeedsGC is the SQL condition for text rows that still hold removed characters or merge metadata.
 const whereTextRunNeedsGC = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
 // textSchemaVersion is the first schema version in which a database may hold text records, or keys pinned to its region.
@@ -88,8 +86,8 @@ func (t *textStore) snapshotRows(s *Snapshot, keys keyRange) iter.Seq2[state.Row
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
-// forEachDigestRow calls visit once per text, with the data to hash: its characters and their IDs. How the text is split into
-// rows, and the rows' sort positions, are left out because they differ between regions.
+// forEachDigestRow calls visit with the characters and character IDs of each text, for hashing. It leaves out the
+// text's division into rows, which differs between regions.
 func (t *textStore) forEachDigestRow(ctx context.Context, tx pgx.Tx, visit func(key, row string)) error {
 	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleTextRunsSQL()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {

@@ -14,14 +14,13 @@ import (
 type FieldTombstone struct {
 	Field state.Member
 	crdt.Register
-	// MayBeRecordsLastRow is set if purging this tombstone might remove the record's last row, so that an empty record would
-	// become a missing one. It is set for the last tombstone of a record without live fields. As a precaution, it is
-	// also set whenever the record has deleted rows that are not yet purged.
+	// MayBeRecordsLastRow is set if this tombstone may be the record's last row. Purging it would then turn an empty
+	// record into a missing one.
 	MayBeRecordsLastRow bool
 }
 
-// selectFieldTombstones is the query of Store.FieldTombstones. Its cost is normally proportional to the rows returned.
-// Only if a tombstone sorts last in its record does it scan that record for a live field.
+// selectFieldTombstones selects a page of tombstones of map fields, and flags those that may be their record's last
+// row.
 const selectFieldTombstones = `
 	select key, field, stamp, origin, seq, ordinal,
 		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereTombstoneHidesRows + `) or
@@ -45,7 +44,7 @@ func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit i
 // whereTombstoneHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
 const whereTombstoneHidesRows = "part like '" + state.SoftDeletedRowPrefix + "%'"
 
-// createHidingTombstoneIndex creates the partial index for Store.TombstonesHidingRows. It leaves the schema version unchanged.
+// createHidingTombstoneIndex indexes the tombstones of deleted records whose rows are not yet purged.
 const createHidingTombstoneIndex = `do $$ begin if to_regclass('life_hiding') is null then
 create index life_hiding on life (class, key) where ` + whereTombstoneHidesRows + `;
 end if; end $$`

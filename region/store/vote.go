@@ -36,8 +36,8 @@ func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, er
 	return v, revision, wrapUnavailable("read the vote", err)
 }
 
-// electionSchemaVersion is the first schema version in which the regions that serve handles (unique names) are elected. Older
-// builds, which assign those regions statically from topology.yaml, refuse to open such a database.
+// electionSchemaVersion is the first schema version with leader elections. Older builds, which take their leaders from
+// topology.yaml, refuse to open such a database.
 const electionSchemaVersion = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is

@@ -9,9 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createMembershipTable creates the table that stores the cluster membership. It leaves the schema version unchanged, so
-// that a downgrade remains possible. A new database gets a placeholder row, which distinguishes it from a database
-// upgraded from the first release.
+// createMembershipTable creates the table for the cluster membership, without raising the schema version. Only a new
+// database gets a placeholder row, so an empty table identifies a database from the first release.
 const createMembershipTable = `create table if not exists world (
 	one     boolean primary key default true check (one),
 	digest  text   not null,
@@ -19,8 +18,8 @@ const createMembershipTable = `create table if not exists world (
 );
 insert into world (digest, regions) select 'none', '{}' where not exists (select from log_head) on conflict do nothing`
 
-// createTablesAndLoadMembership creates the tables that no migration creates, and reads the stored membership. Call it before loadLogHead,
-// because it recognizes a new database by the empty log_head.
+// createTablesAndLoadMembership creates the tables that have no migration, and reads the cluster membership. It
+// recognizes a new database by an empty table log_head, so it must run before loadLogHead fills that table.
 func (w *Session) createTablesAndLoadMembership(ctx context.Context) error {
 	create := w.store.classes.joinSQLFragments(";", func(l *tableLayout) string { return l.createSQL })
 	if _, err := w.conn.Exec(ctx, createMembershipTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createHidingTombstoneIndex+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
@@ -33,12 +32,10 @@ func (w *Session) createTablesAndLoadMembership(ctx context.Context) error {
 	return wrapUnavailable("read the world", err)
 }
 
-// Membership returns the cluster membership that was in effect when this region was last a leader for handles (unique
-// names).
+// Membership returns the cluster membership under which this region last acted as a leader for unique names.
 func (w *Session) Membership() region.World { return w.membership }
 
-// SetMembership stores the cluster membership under which this region acts as a leader for handles (unique names) from now
-// on.
+// SetMembership stores the cluster membership under which this region now acts as a leader for unique names.
 func (w *Session) SetMembership(ctx context.Context, world region.World) error {
 	_, err := w.conn.Exec(ctx, `insert into world (digest, regions) values ($1, $2)
 		on conflict (one) do update set digest = excluded.digest, regions = excluded.regions`, world.Digest, world.Regions)

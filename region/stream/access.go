@@ -154,8 +154,8 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 	return trust.PrependBytes(c, greeting), nil
 }
 
-// upgradeToTLS performs the handshake if the server has TLS, and refuses a plaintext server in strict mode. It closes c
-// on error.
+// upgradeToTLS performs the TLS handshake if the server offers TLS. It refuses a plaintext server if TLS is required.
+// It closes c on error.
 func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) {
 	switch {
 	case hasTLS:
@@ -167,7 +167,8 @@ func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) 
 	return c, nil
 }
 
-// readServerInfoLine reads the server's INFO line. Buffering loses nothing, because the server then waits for the client.
+// readServerInfoLine reads a NATS server's INFO greeting. It cannot read too far, because the server then awaits a
+// reply.
 func readServerInfoLine(c net.Conn) (line []byte, hasTLS bool, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(connectTimeout)); err != nil {
 		return nil, false, err

@@ -19,11 +19,11 @@ var (
 )
 
 const (
-	// quietPeriodBeforeClaim is how long no status report may appear on a region's NATS subject before the region's stream and
-	// subject names count as unused. A running region publishes a report every second.
+	// quietPeriodBeforeClaim is how long a region's NATS subject must be idle before this process may use it. Another
+	// process that uses the subject would publish every second.
 	quietPeriodBeforeClaim = 2 * time.Second
-	// yieldToRivalAfter is how long another process may keep publishing under this region's NATS names before this process
-	// gives them up. It leaves a replaced process enough time to notice that it no longer holds the region's database.
+	// yieldToRivalAfter is how long this process waits for a competing process to stop using the region's NATS names.
+	// It is long enough for a fenced predecessor to shut down.
 	yieldToRivalAfter = 8 * time.Second
 )
 
@@ -43,25 +43,23 @@ type streamNameClaim struct {
 	heldSince      time.Time // when this process acquired the region's NATS names
 	lostToRival    bool      // whether another process has won the region's NATS names for good
 
-	// The remaining fields describe rivals: other processes that publish status reports under this region's NATS names.
+	// The remaining fields describe other processes that publish under this region's NATS names.
 
 	lastRivalReportAt     time.Time // when the last status report of a competing process arrived
 	rivalReady            bool      // whether the competing process last reported that it was ready to serve
-	olderRivalFirstSeenAt time.Time // since when a competing process that claimed the names earlier has been seen serving
-	newerRivalLogged      bool      // whether an error was logged about a process that claimed the names after this one
+	olderRivalFirstSeenAt time.Time // when this process first saw a competing process with an earlier claim to the NATS names
+	newerRivalLogged      bool      // whether a competing process with a later claim to the NATS names was logged
 }
 
-// markConnected records the time of the first connection to the NATS cluster. The period of listening for competing
-// processes starts then.
+// markConnected records the time of the first connection to the NATS cluster.
 func (c *streamNameClaim) markConnected() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.connectedAt = cmp.Or(c.connectedAt, time.Now())
 }
 
-// acquire claims the region's NATS names if they are free, and returns the time since which this process has held them.
-// It returns errNameClaimPending while it is still listening for competing processes, and ErrStreamNamesInUse if such a process
-// has won.
+// acquire claims the region's NATS names, and returns when this process first obtained them. It returns
+// errNameClaimPending while it still listens for competing processes, and ErrStreamNamesInUse if one has won.
 func (c *streamNameClaim) acquire() (since time.Time, err error) {
 	if c == nil {
 		return since, nil
@@ -121,9 +119,8 @@ func (c *streamNameClaim) observeReport(m *nats.Msg) {
 	}
 }
 
-// claimedNamesBefore reports whether the report's sender claimed the region's NATS names before the time since. A tie is
-// broken by comparing the sender's process ID with instance. Older builds send no claim time, and never count as
-// earlier.
+// claimedNamesBefore reports whether the report's sender claimed the region's NATS names before ownClaimTime. Process
+// IDs break a tie. It returns false for older builds, which send no claim time.
 func (r *wireReport) claimedNamesBefore(since time.Time, instance string) bool {
 	if r.StreamNamesClaimedAt.Equal(since) {
 		return r.Instance < instance

@@ -37,8 +37,7 @@ func ConnectCluster(cfg ClusterConfig) (*Server, error) {
 	s := &Server{
 		names: natsNames{cfg.Namespace, cfg.Region}, closed: make(chan struct{}),
 		maxStreamBytes: cfg.StreamBytes, replicas: cfg.Replicas, logger: cfg.Logger,
-		// A killed server never acknowledges. A short timeout lets the publish be retried at the next stream leader,
-		// which is elected after 4 to 9 s.
+		// Keep the timeout short, so that a publish to a crashed server is soon retried at the new stream leader.
 		ackTimeout: 3 * time.Second,
 	}
 	s.nameClaim = &streamNameClaim{names: s.names, instanceID: cfg.InstanceID, logger: cfg.Logger}
@@ -86,7 +85,7 @@ func reconnectOptions(name, credentials string, t *trust.Trust, d *dialer, log *
 		nats.MaxPingsOutstanding(3),
 		nats.ReconnectWait(250 * time.Millisecond),
 		nats.MaxReconnects(-1),
-		nats.IgnoreAuthErrorAbort(), // credentials may be refused for a while
+		nats.IgnoreAuthErrorAbort(), // keep reconnecting after an authentication error, which may be temporary
 		nats.RetryOnFailedConnect(true),
 		nats.ReconnectBufSize(-1),
 		nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { log.Debug("NATS connection", "err", err) }),

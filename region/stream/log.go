@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Keys of the stream's metadata. The log's epoch number is stored under refillingMetadataKey while a recreated stream is being
-// refilled, and under epochMetadataKey once peers may read the stream.
+// Metadata keys for the stream's log epoch. The key in use shows whether the stream is readable or still being
+// refilled.
 const (
 	epochMetadataKey     = "epoch"
 	refillingMetadataKey = "refill"

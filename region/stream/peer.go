@@ -52,13 +52,11 @@ type Peer struct {
 	cancelLink context.CancelFunc // cancels linkCtx; nil while disconnected
 }
 
-// connectTimeout is the timeout for connecting to a NATS server. It applies again to the handshake, which takes 1.5
-// round trips.
+// connectTimeout limits the TCP connect to a NATS server and, separately, the handshake.
 const connectTimeout = 5 * time.Second
 
-// dialer opens connections for the NATS client. It deliberately fails the first attempt for each server of a peer,
-// which makes the client connect in the background. Otherwise a link that drops packets would block Dial, and the
-// region's startup, until the timeout.
+// dialer opens connections for the NATS client. It fails its first attempts on purpose, so that the client retries in
+// the background. Otherwise an unreachable peer would delay the region's startup.
 type dialer struct {
 	dial.Dialer
 	forcedFailuresLeft int
@@ -69,7 +67,7 @@ func (d *dialer) Dial(network, address string) (net.Conn, error) {
 		d.forcedFailuresLeft--
 		return nil, errors.New("connecting in the background")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // bounds how long Close can block; a slow DNS result is kept for the next attempt
+	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // Peer.Close waits for a dial in progress, so limit its duration
 	defer cancel()
 	return socket.Dial(ctx, &d.Dialer, network, address)
 }
@@ -219,7 +217,7 @@ func (p *Peer) State(ctx context.Context) (State, error) {
 	return State{Origin: origin, FirstSeq: max(1, info.State.FirstSeq), LastSeq: info.State.LastSeq}, nil
 }
 
-// confirmInstanceID calls PeerConfig.ConfirmInstanceID with a timeout.
+// confirmInstanceID asks the peer, with a timeout, whether instance is its process ID.
 func (p *Peer) confirmInstanceID(instance string) error {
 	ctx, end, err := p.connectionContext(context.Background())
 	if err != nil {

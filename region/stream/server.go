@@ -39,8 +39,7 @@ type Server struct {
 	streamDir      string // directory of the stream's files
 }
 
-// Log returns an accessor for the stream that carries the log origin. It does not create the stream; Log.Tail reports
-// whether the stream exists.
+// Log returns an accessor for the stream of the given log. It does not create the stream.
 func (s *Server) Log(origin crdt.Origin) *Log { return &Log{origin: origin, server: s} }
 
 // connect opens the connection to url.
@@ -93,7 +92,7 @@ func (s *Server) Size() int64 {
 	if err != nil {
 		return 0
 	}
-	return int64(info.CachedInfo().State.Bytes) //nolint:gosec // below the stream's limit
+	return int64(info.CachedInfo().State.Bytes) //nolint:gosec // the size is at most the stream's limit, an int64
 }
 
 // Close closes the connection, stops the embedded server, and waits for both. The stream's data is preserved.

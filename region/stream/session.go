@@ -57,8 +57,7 @@ type receiveResult struct {
 	err error
 }
 
-// maxBufferedMessages is how many messages are buffered for the reader in addition to the flow-control window: 16 MB at
-// most.
+// maxBufferedMessages limits the queue of received messages, so that it holds at most 16 MB.
 const maxBufferedMessages = 16 << 20 / region.MaxEntryBytes
 
 // Message is one message of a peer's stream.
@@ -110,8 +109,7 @@ func (s *Session) startConsumer(first uint64) error {
 	return nil
 }
 
-// receiveLoop copies incoming messages to s.received. This lets Next poll without blocking, which the NATS client does not
-// support.
+// receiveLoop copies incoming messages to s.receiveQueue, because the NATS client has no non-blocking receive.
 func (s *Session) receiveLoop() {
 	for {
 		m, err := s.messages.Next()

@@ -20,16 +20,16 @@ type Tail struct {
 	Origin             crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
 	LastEntry          region.EncodedEntry // the last readable message; Seq 0 if there is none
 	FirstSeq           uint64              // sequence number of the oldest message in the stream
-	FirstSeqAtCreation uint64              // first sequence number when the stream was created; no earlier entry is in its files
-	TrimDenied         bool                // whether the stream forbids Trim, as streams created by old builds (up to commit 210faf3) do
+	FirstSeqAtCreation uint64              // sequence number at which the stream began when it was created
+	TrimDenied         bool                // whether the stream's configuration forbids trimming; old builds created such streams
 	OverHalfFull       bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
 	NextSeq            uint64              // the sequence of the next message; 0 if there is no stream
 	Refilling          bool                // the stream is being refilled, and is hidden from peers
 	DamageReason       string              // why the stream must be recreated before more entries are appended; "" if it is intact
 }
 
-// Tail returns the state of the stream, even if the stream holds the log of another epoch. It also reads the last
-// message, because JetStream's counters may include messages that were lost.
+// Tail returns the bounds and health of the stream, whichever log it holds. It reads the last message itself, because
+// JetStream's counters may include lost messages.
 func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	s, err := l.lookUpStream(ctx)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -48,7 +48,7 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if tail.LastEntry, err = toEncodedEntry(s.GetLastMsgForSubject(ctx, l.server.names.logSubject())); err != nil {
 		return Tail{}, err
 	}
-	tail.NextSeq = max(info.State.LastSeq, tail.LastEntry.Seq) + 1 // a message may have arrived between the two requests above
+	tail.NextSeq = max(info.State.LastSeq, tail.LastEntry.Seq) + 1 // the last entry was read after the stream's state, and may be newer
 	tail.DamageReason = l.describeDamage(info.State, tail)
 	return tail, nil
 }
@@ -78,9 +78,8 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	return nil
 }
 
-// originFromMetadata returns the ID (region and epoch) of the log in the named region's stream, according to the stream's
-// metadata. It returns the zero Origin if the metadata has no valid epoch. refill reports whether the stream is still
-// being refilled after it was recreated.
+// originFromMetadata returns which log a region's stream holds, and whether the stream is still being refilled. It
+// returns the zero Origin if the metadata has no valid epoch.
 func originFromMetadata(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
 	text, refill := metadata[refillingMetadataKey]
 	if !refill {
@@ -93,8 +92,8 @@ func originFromMetadata(name string, metadata map[string]string) (o crdt.Origin,
 	return crdt.Origin{Region: name, Epoch: uint32(epoch)}, refill
 }
 
-// toEncodedEntry converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
-// 0. Other errors, such as those of a starting cluster, are returned, because the message may exist.
+// toEncodedEntry converts the result of a JetStream message lookup to a log entry. A missing or unreadable message
+// yields Seq 0 and no error.
 func toEncodedEntry(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
 	if refused := (*jetstream.APIError)(nil); errors.As(err, &refused) && refused.Code == 404 || errors.Is(err, jetstream.ErrMsgNotFound) {
 		return region.EncodedEntry{}, nil

@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// A publisherVerifier checks that a peer's stream and status reports in a shared NATS cluster really come from that peer,
-// because another deployment may use the same names. It compares the process ID in the reports with the ID that the
-// peer gives over HTTP. Reading another deployment's stream would take entries away from its rightful readers.
+// A publisherVerifier checks that a stream in a shared NATS cluster belongs to the peer, and not to another deployment
+// with the same names. It compares the process ID in the status reports with the ID that the peer gives over HTTP.
+// Reading another deployment's stream would take entries away from its own readers.
 type publisherVerifier struct {
-	confirmInstanceID  func(instance string) error // asks the peer whether instance is its process ID; nil if the peer's NATS server is not shared
+	confirmInstanceID  func(instance string) error // asks the peer to confirm its process ID; nil unless the NATS cluster is shared
 	logger             *slog.Logger
 	lastConfirmAt      time.Time     // when the last request to confirm a process ID finished
 	firstReportArrived chan struct{} // closed when the first status report has been checked
 
 	mu                  sync.Mutex
-	firstOwnerCheckAt   time.Time // when checkStreamOwner was first called
+	firstOwnerCheckAt   time.Time // when the wait for the peer's first status report began
 	gotReport           bool      // whether at least one status report has arrived
 	confirmedInstanceID string    // the last process id that the peer confirmed
 	lastConfirmErr      error     // why the sender of the last status report could not be confirmed as the peer, or nil
@@ -69,8 +69,8 @@ func (v *publisherVerifier) recordResult(instance string, err error) {
 	}
 }
 
-// checkStreamOwner returns an error if the process that publishes under the peer's NATS names could not be confirmed as the
-// peer. It waits up to quietPeriodBeforeClaim for a first status report, and returns nil if none arrives.
+// checkStreamOwner returns an error if the stream's publisher could not be confirmed as the peer. It waits briefly for
+// a first status report, and returns nil if none arrives.
 func (v *publisherVerifier) checkStreamOwner(ctx context.Context) error {
 	if v.confirmInstanceID == nil {
 		return nil

@@ -58,7 +58,7 @@ func ShouldClose(accepted net.Conn) bool {
 	}
 	t := c.trust
 	if r := c.lastRequestAuth.Load(); r != nil {
-		t = r.trust // Use the latest request's Trust, because a router creates a new one at each reload of topology.yaml.
+		t = r.trust // A router replaces its Trust when the topology is reloaded, so use the newest one.
 	}
 	return t.certRenewedSince(c.keys) || c.clientChain != nil && (time.Since(c.handshakeAt) > maxConnectionAge || t.VerifyChain(c.clientChain) != nil)
 }
@@ -179,13 +179,12 @@ func (t *Trust) ServerConfig() *tls.Config {
 func (t *Trust) handshakeConfig() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().cert}, ClientCAs: t.policy.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
-		SessionTicketsDisabled: true, // A router would take the unexpected bytes of a session ticket as a sign that its idle connection was closed.
+		SessionTicketsDisabled: true, // A session ticket would arrive on an idle connection, which a router then discards as broken.
 	}
 }
 
-// AuthorizeStreamPeer authenticates a NATS client as a region or as the witness (the tie-breaking voter). state is nil for
-// a plaintext connection. The client's certificate chain is returned so that the caller can verify it again later; it
-// is nil for a permitted plaintext connection.
+// AuthorizeStreamPeer authenticates a NATS client as a region or as the tie-breaking witness. It returns the client's
+// certificate chain for later rechecks. On a plaintext connection, state and the chain are nil.
 func (t *Trust) AuthorizeStreamPeer(state *tls.ConnectionState) (h Identity, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
 		return h, nil, true

@@ -35,9 +35,8 @@ type accessPolicy struct {
 	parseErr               error                      // describes the invalid entries that were skipped
 }
 
-// readPolicyFiles returns the contents of ca.pem, the revocation list and, if tokens is set, the token files. Only
-// ca.pem must exist. An unusable file is reported in errs and keeps its previous content, so that it does not block
-// changes to the other files.
+// readPolicyFiles reads ca.pem, the optional revocation list and, if withTokens is set, the optional token files. An
+// unusable file is reported in errs and keeps its previous content.
 func readPolicyFiles(dir string, tokens bool, previous map[string]string) (files map[string]string, errs error) {
 	names := []string{AuthorityFile(dir), RevocationListFile(dir)}
 	if tokens {

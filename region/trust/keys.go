@@ -29,8 +29,7 @@ func CertificateFile(dir string, h Identity) string {
 type CertStatus struct {
 	Leaf          *x509.Certificate // nil if the file contains no certificate
 	FirstToExpire *x509.Certificate // the certificate in the chain that expires first
-	// RenewAt is when renewal is due, normally 30 days before the chain expires. For short-lived certificates the
-	// margin is a third of the validity period instead, using the longer period of Leaf and FirstToExpire.
+	// RenewAt is when renewal is due: 30 days before expiry, or a third of the validity period before if that is less.
 	RenewAt time.Time
 	Revoked bool
 }

@@ -15,8 +15,8 @@ type clientConn struct {
 	serverChain *Chain   // nil until the server's chain is verified
 }
 
-// acceptChain verifies the server's certificate chain, and records it for rechecking on each read and write. An
-// untrusted chain is not recorded: Write would then fail, and the TLS alert could not be sent to the server.
+// acceptChain verifies the server's certificate chain, and saves it so that each read and write can recheck it. A
+// rejected chain is not saved, because the recheck would block the TLS alert to the server.
 func (c *clientConn) acceptChain(server *Chain) (err error) {
 	if err = c.trust.VerifyChain(server); err == nil {
 		c.serverChain = server

@@ -26,8 +26,7 @@ func (t *Trust) Problems() []region.Problem {
 	return problems
 }
 
-// configProblems returns what is wrong with this process's credentials, leaving out the warning that a certificate
-// expires soon.
+// configProblems returns the problems with this process's credentials, other than an approaching expiry.
 func (t *Trust) configProblems() (problems []region.Problem) {
 	add := func(kind string, err error, remedy string) {
 		if err != nil {

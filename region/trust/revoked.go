@@ -25,7 +25,7 @@ func RevocationID(c *x509.Certificate) string {
 	if serial := Serial(c); len(serial) >= minUniqueSerialDigits {
 		return serial
 	}
-	return fingerprint(c.RawSubjectPublicKeyInfo) // Hash only the key: ECDSA signatures are malleable, and so is the hash of the whole certificate.
+	return fingerprint(c.RawSubjectPublicKeyInfo) // Hash the public key, because anyone can alter an ECDSA signature and thereby the certificate's hash.
 }
 
 func fingerprint(der []byte) string {

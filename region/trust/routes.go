@@ -55,7 +55,7 @@ func accessRules() []accessRule {
 }
 
 // RequiredRole returns the role that a request needs, and whether other regions may send it. For a path without a rule,
-// known is false and a default role is returned, so that only authorized callers see the 404.
+// knownPath is false and a default role is returned, so that only authorized callers see the 404.
 func RequiredRole(method, path string) (role Role, peers, known bool) {
 	found := accessRule{readRole: RoleReader, writeRole: RoleWriter}
 	path = strings.TrimPrefix(path, "/")

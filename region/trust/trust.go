@@ -37,7 +37,7 @@ type Trust struct {
 	cfg      Config
 	keys     atomic.Pointer[keyPair]
 	policy   atomic.Pointer[accessPolicy]
-	loadErr  atomic.Pointer[error] // error of the last reload of the credential files; the process could not restart while it persists
+	loadErr  atomic.Pointer[error] // error of the last reload of the credential files
 	refusals *prometheus.CounterVec
 
 	// After Open, only the goroutine that reloads the credential files uses the following fields.
