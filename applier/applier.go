@@ -72,7 +72,7 @@ func (a *Applier) Run(ctx context.Context) error {
 	defer a.pageReader.client.CloseIdleConnections()
 	for {
 		begin := time.Now()
-		err := a.runSessionWithFallback(ctx)
+		err := a.readStreamWithHTTPFallback(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -93,9 +93,9 @@ func (a *Applier) Run(ctx context.Context) error {
 	}
 }
 
-// runSessionWithFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
+// readStreamWithHTTPFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
 // the sink accepts entries. If the stream is unusable, it reads the entries over HTTP (GET /log) instead.
-func (a *Applier) runSessionWithFallback(ctx context.Context) error {
+func (a *Applier) readStreamWithHTTPFallback(ctx context.Context) error {
 	if err := a.sink.WaitAcceptingDeliveries(ctx); err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (a *Applier) runSessionWithFallback(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	err := a.runSession(ctx)
+	err := a.runStreamSession(ctx)
 	if needsHTTPFallback(errorCauseLabel(err)) {
 		err = cmp.Or(a.catchUpOverHTTP(ctx), err)
 	}
@@ -142,7 +142,7 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 		a.logProblem(slog.LevelError, "a log has stopped", "err", err, "cure", stop.remedy())
 		return a.cfg.BadEntryRetryDelay
 	}
-	if cause == causeLinkLost { // no backoff: the next attempt already waits until the link is up
+	if cause == restartCauseLinkLost { // no backoff: the next attempt already waits until the link is up
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
 		return a.cfg.RetryMin
 	}
@@ -150,7 +150,7 @@ func (a *Applier) handleSessionError(err error) time.Duration {
 	switch {
 	case needsHTTPFallback(cause):
 		longest = min(longest, maxFallbackBackoff)
-	case cause == causeSessionBehindStore:
+	case cause == restartCauseReaderBehindDatabase:
 		longest = a.cfg.RetryMin
 	}
 	pause := min(a.backoff, longest)

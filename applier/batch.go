@@ -58,7 +58,7 @@ func (b *entryBatch) add(r region.EncodedEntry) error {
 	case entryForked:
 		return fmt.Errorf("%w: entry %d of %s does not continue what is stored up to %d with checksum %s",
 			region.ErrFork, e.Seq, b.origin, b.lastEntry.seq, b.lastEntry.checksum)
-	case entryNext:
+	case entryIsNextInLog:
 		b.entries = append(b.entries, e)
 		b.lastEntry = logTail{e.Seq, e.Checksum}
 		b.eventCount += len(e.Events)

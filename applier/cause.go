@@ -10,31 +10,31 @@ import (
 
 // Reasons why reading a peer's log, from its stream or over HTTP, was interrupted. The values are metric labels.
 const (
-	causeLinkLost           = "link_lost"
-	causeNoHeartbeat        = "no_heartbeat"
-	causeConsumerDeleted    = "consumer_deleted"
-	causeStreamMissing      = "no_log"
-	causeAheadOfStream      = "ahead"
-	causeStreamBehind       = "behind"
-	causeStreamStalled      = "stalled"
-	causeSessionBehindStore = "overtaken"
-	causeGap                = "gap"
-	causeFork               = "fork"
-	causeUndecodable        = "undecodable"
-	causeWrongLog           = "foreign"
-	causeDeliverFailed      = "deliver"
-	causeTrimmed            = "trimmed"
-	causeLogReadFailed      = "log_read"
-	causeOther              = "other"
+	restartCauseLinkLost             = "link_lost"
+	restartCauseNoHeartbeat          = "no_heartbeat"
+	restartCauseConsumerDeleted      = "consumer_deleted"
+	restartCauseStreamMissing        = "no_log"
+	restartCauseReaderAheadOfStream  = "ahead"
+	restartCauseStreamBehindLog      = "behind"
+	restartCauseStreamStalled        = "stalled"
+	restartCauseReaderBehindDatabase = "overtaken"
+	restartCauseLogGap               = "gap"
+	restartCauseLogForked            = "fork"
+	restartCauseUndecodableEntry     = "undecodable"
+	restartCauseWrongLog             = "foreign"
+	restartCauseDeliveryFailed       = "deliver"
+	restartCauseLogTrimmed           = "trimmed"
+	restartCauseLogReadFailed        = "log_read"
+	restartCauseOther                = "other"
 )
 
 var (
-	errDeliverFailed      = errors.New("deliver entries")
-	errLogReadFailed      = errors.New("read the log")
-	errStreamStalled      = errors.New("the stream does not send what it has")
-	errStreamBehind       = errors.New("the stream ends before the log does")
-	errSessionBehindStore = errors.New("a snapshot or the relay has brought more than the session")
-	errStreamIdle         = errors.New("nothing has come for a while") // not fatal: the applier checks the stream and keeps reading
+	errDeliverFailed        = errors.New("deliver entries")
+	errLogReadFailed        = errors.New("read the log")
+	errStreamStalled        = errors.New("the stream does not send what it has")
+	errStreamBehind         = errors.New("the stream ends before the log does")
+	errReaderBehindDatabase = errors.New("a snapshot or the relay has brought more than the session")
+	errStreamIdle           = errors.New("nothing has come for a while") // not fatal: the applier checks the stream and keeps reading
 )
 
 // A replicationStoppedError means that a log cannot be replicated further, because its next entry is corrupt, forked or
@@ -65,34 +65,34 @@ func isBadEntry(err error) bool {
 }
 
 func errorCauseLabel(err error) string {
-	for _, c := range errorCauses {
+	for _, c := range restartCauseByError {
 		if errors.Is(err, c.err) {
 			return c.cause
 		}
 	}
-	return causeOther
+	return restartCauseOther
 }
 
-// errorCauses maps errors to values of the metric label "cause". If an error matches several rows, the first row
+// restartCauseByError maps errors to values of the metric label "cause". If an error matches several rows, the first row
 // applies.
-var errorCauses = []struct {
+var restartCauseByError = []struct {
 	err   error
 	cause string
 }{
-	{stream.ErrLinkLost, causeLinkLost},
-	{stream.ErrHeartbeatsStopped, causeNoHeartbeat},
-	{stream.ErrConsumerDeleted, causeConsumerDeleted},
-	{stream.ErrPeerStreamMissing, causeStreamMissing},
-	{stream.ErrPositionBeyondStream, causeAheadOfStream},
-	{errStreamBehind, causeStreamBehind},
-	{errStreamStalled, causeStreamStalled},
-	{errSessionBehindStore, causeSessionBehindStore},
-	{errGap, causeGap},
-	{region.ErrFork, causeFork},
-	{region.ErrCorrupt, causeUndecodable},
-	{region.ErrNewerFormat, causeUndecodable},
-	{errWrongLog, causeWrongLog},
-	{errDeliverFailed, causeDeliverFailed},
-	{region.ErrTrimmed, causeTrimmed},
-	{errLogReadFailed, causeLogReadFailed},
+	{stream.ErrLinkLost, restartCauseLinkLost},
+	{stream.ErrHeartbeatsStopped, restartCauseNoHeartbeat},
+	{stream.ErrConsumerDeleted, restartCauseConsumerDeleted},
+	{stream.ErrPeerStreamMissing, restartCauseStreamMissing},
+	{stream.ErrPositionBeyondStream, restartCauseReaderAheadOfStream},
+	{errStreamBehind, restartCauseStreamBehindLog},
+	{errStreamStalled, restartCauseStreamStalled},
+	{errReaderBehindDatabase, restartCauseReaderBehindDatabase},
+	{errGap, restartCauseLogGap},
+	{region.ErrFork, restartCauseLogForked},
+	{region.ErrCorrupt, restartCauseUndecodableEntry},
+	{region.ErrNewerFormat, restartCauseUndecodableEntry},
+	{errWrongLog, restartCauseWrongLog},
+	{errDeliverFailed, restartCauseDeliveryFailed},
+	{region.ErrTrimmed, restartCauseLogTrimmed},
+	{errLogReadFailed, restartCauseLogReadFailed},
 }

@@ -16,7 +16,7 @@ const maxFallbackBackoff = 500 * time.Millisecond
 // needsHTTPFallback reports whether cause means that the peer's stream is unusable, so that its log must be read over
 // HTTP. Unrecognized errors count too, because JetStream reports a full disk in many different ways.
 func needsHTTPFallback(cause string) bool {
-	return slices.Contains([]string{causeConsumerDeleted, causeStreamMissing, causeAheadOfStream, causeStreamBehind, causeOther}, cause)
+	return slices.Contains([]string{restartCauseConsumerDeleted, restartCauseStreamMissing, restartCauseReaderAheadOfStream, restartCauseStreamBehindLog, restartCauseOther}, cause)
 }
 
 // catchUpOverHTTP reads the peer's log with GET /log, up to the peer's last reported position. Leaving this to the
@@ -29,9 +29,9 @@ func (a *Applier) catchUpOverHTTP(ctx context.Context) error {
 
 // readLogOverHTTP fetches and stores the peer's log entries in the range (at, to], and returns the position reached.
 // reportStreamGap asks the peer to check its stream, which has failed to deliver these entries.
-func (a *Applier) readLogOverHTTP(ctx context.Context, at logTail, to region.Position, gap bool) (logTail, error) {
+func (a *Applier) readLogOverHTTP(ctx context.Context, at logTail, to region.Position, reportStreamGap bool) (logTail, error) {
 	for at.seq < to.Seq {
-		next, err := a.pageReader.readPage(ctx, a.cfg.Peer, to.Origin, at, gap)
+		next, err := a.pageReader.readPage(ctx, a.cfg.Peer, to.Origin, at, reportStreamGap)
 		a.metrics.entriesReadOverHTTP.Add(float64(next.seq - at.seq))
 		if err != nil {
 			return next, err

@@ -34,10 +34,10 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 	}
 	metric.GaugeFunc(reg, "pangea_applier_link_up", "1 while there is a connection to the peer's stream.",
 		func() float64 { return metric.Bool(link.Connected()) })
-	for _, c := range errorCauses {
+	for _, c := range restartCauseByError {
 		m.sessionRestarts.WithLabelValues(c.cause)
 	}
-	m.sessionRestarts.WithLabelValues(causeOther)
+	m.sessionRestarts.WithLabelValues(restartCauseOther)
 	m.clearStoppedGauge()
 	return m
 }
@@ -50,8 +50,8 @@ func (m *metrics) recordDelivery(b *entryBatch) {
 }
 
 func (m *metrics) clearStoppedGauge() {
-	m.replicationStopped.WithLabelValues(causeFork).Set(0)
-	m.replicationStopped.WithLabelValues(causeUndecodable).Set(0)
+	m.replicationStopped.WithLabelValues(restartCauseLogForked).Set(0)
+	m.replicationStopped.WithLabelValues(restartCauseUndecodableEntry).Set(0)
 }
 
 type relayMetrics struct {
@@ -71,7 +71,7 @@ func newRelayMetrics(reg prometheus.Registerer, peers []string) *relayMetrics {
 	for _, peer := range peers {
 		m.entries.WithLabelValues(peer)
 	}
-	for _, cause := range []string{causeGap, causeFork, causeUndecodable, causeWrongLog, causeDeliverFailed, causeTrimmed, causeLogReadFailed, causeOther} {
+	for _, cause := range []string{restartCauseLogGap, restartCauseLogForked, restartCauseUndecodableEntry, restartCauseWrongLog, restartCauseDeliveryFailed, restartCauseLogTrimmed, restartCauseLogReadFailed, restartCauseOther} {
 		m.failures.WithLabelValues(cause)
 	}
 	return m

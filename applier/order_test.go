@@ -37,10 +37,10 @@ func TestClassify(t *testing.T) {
 		name string
 		at   logTail
 		e    *region.Entry
-		want entryOrder
+		want entryContinuity
 	}{
-		{"the first of a log", logTail{}, ours[0], entryNext},
-		{"the next", at(ours[1]), ours[2], entryNext},
+		{"the first of a log", logTail{}, ours[0], entryIsNextInLog},
+		{"the next", at(ours[1]), ours[2], entryIsNextInLog},
 		{"the last one again", at(ours[1]), ours[1], entryDuplicate},
 		{"an old one again", at(ours[3]), ours[0], entryDuplicate},
 		{"one too far", at(ours[1]), ours[3], entryAfterGap},

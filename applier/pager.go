@@ -26,7 +26,7 @@ type logPageReader struct {
 	sink           Sink
 	maxBatchEvents int
 	// deliverBatch stores a batch of log entries that were read from sourceRegion.
-	deliverBatch func(ctx context.Context, holder string, b *entryBatch) error
+	deliverBatch func(ctx context.Context, sourceRegion string, b *entryBatch) error
 }
 
 // Dial opens a connection, as a net.Dialer does.
@@ -41,7 +41,7 @@ func newClient(connect Dial) *http.Client {
 			conn, err := connect(ctx, network, address)
 			return readTimeoutConn{conn}, err
 		},
-		MaxIdleConnsPerHost: relayWorkers,
+		MaxIdleConnsPerHost: numRelayWorkers,
 	}}
 }
 
@@ -61,10 +61,10 @@ func (c readTimeoutConn) Read(b []byte) (int, error) {
 //
 // The error wraps region.ErrTrimmed if the region has deleted the next entry. It is a *replicationStoppedError if an
 // entry is corrupt, forked or too new.
-func (p *logPageReader) readPage(ctx context.Context, holder string, log crdt.Origin, at logTail, gap bool) (logTail, error) {
-	page, err := p.requestPage(ctx, holder, log, at.seq+1, gap)
+func (p *logPageReader) readPage(ctx context.Context, sourceRegion string, log crdt.Origin, at logTail, reportStreamGap bool) (logTail, error) {
+	page, err := p.requestPage(ctx, sourceRegion, log, at.seq+1, reportStreamGap)
 	if err != nil {
-		return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, holder, err)
+		return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, sourceRegion, err)
 	}
 	defer page.Close()
 	defer p.sink.BeginDelivery()()
@@ -75,24 +75,24 @@ func (p *logPageReader) readPage(ctx context.Context, holder string, log crdt.Or
 			r.Payload, err = region.ReadFrame(frames)
 			return r, err
 		})
-		if err := p.deliverBatch(ctx, holder, &b); err != nil {
+		if err := p.deliverBatch(ctx, sourceRegion, &b); err != nil {
 			return at, err
 		}
 		switch at = b.lastEntry; {
 		case failed == io.EOF:
 			return at, nil
 		case isBadEntry(failed):
-			return at, &replicationStoppedError{error: fmt.Errorf("the log at %s: %w", holder, failed), sourceRegion: holder}
+			return at, &replicationStoppedError{error: fmt.Errorf("the log at %s: %w", sourceRegion, failed), sourceRegion: sourceRegion}
 		case failed != nil:
-			return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, holder, failed)
+			return at, fmt.Errorf("%w of %s at %s: %w", errLogReadFailed, log, sourceRegion, failed)
 		}
 	}
 }
 
 // requestPage sends GET /log to sourceRegion for the entries from seq on, and returns the response body.
-func (p *logPageReader) requestPage(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
-	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
-	if gap {
+func (p *logPageReader) requestPage(ctx context.Context, sourceRegion string, log crdt.Origin, seq uint64, reportStreamGap bool) (io.ReadCloser, error) {
+	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(sourceRegion), log.Region, log.Epoch, seq)
+	if reportStreamGap {
 		url += "&gap=1"
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// relayWorkers is the number of logs that are read at once.
-const relayWorkers = 2
+// numRelayWorkers is the number of logs that are read at once.
+const numRelayWorkers = 2
 
 // A Relay fetches log entries that cannot be streamed from the region that wrote them, for example because that region
 // is unreachable. It reads them over HTTP from any region that has a copy.
@@ -50,7 +50,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	defer r.pageReader.client.CloseIdleConnections()
 	var workers sync.WaitGroup
 	tick := time.Tick(r.cfg.PollInterval)
-	for range relayWorkers {
+	for range numRelayWorkers {
 		workers.Go(func() { r.runWorker(ctx, tick) })
 	}
 	workers.Wait()
@@ -85,7 +85,7 @@ func (r *Relay) relayPage(ctx context.Context) bool {
 	case ctx.Err() != nil:
 		return false
 	case err != nil:
-		pause = r.handleAllPeersFailed(w.Origin, err)
+		pause = r.handleLogUnreadableFromAllPeers(w.Origin, err)
 	case storedTail(r.sink, w.Origin) != before:
 		pause = 0
 	}
@@ -108,23 +108,23 @@ func (r *Relay) claimNextDueLog() (w position.RelayRequest, ok bool) {
 
 // readPageFromAnyPeer reads one page of the requested log. It tries each peer that has a copy, until one succeeds.
 func (r *Relay) readPageFromAnyPeer(ctx context.Context, w position.RelayRequest) (err error) {
-	for _, holder := range w.SourcePeers {
-		if _, err = r.pageReader.readPage(ctx, holder, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
+	for _, sourceRegion := range w.SourcePeers {
+		if _, err = r.pageReader.readPage(ctx, sourceRegion, w.Origin, storedTail(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
 			return err
 		}
-		r.recordPeerReadFailure(w.Origin, holder, err)
+		r.recordPeerReadFailure(w.Origin, sourceRegion, err)
 	}
 	return err
 }
 
-func (r *Relay) deliverBatch(ctx context.Context, holder string, b *entryBatch) error {
+func (r *Relay) deliverBatch(ctx context.Context, sourceRegion string, b *entryBatch) error {
 	if len(b.entries) == 0 {
 		return nil
 	}
-	if err := b.deliver(ctx, r.sink, r.cfg.Logger, holder); err != nil {
+	if err := b.deliver(ctx, r.sink, r.cfg.Logger, sourceRegion); err != nil {
 		return err
 	}
-	r.metrics.entries.WithLabelValues(holder).Add(float64(len(b.entries)))
+	r.metrics.entries.WithLabelValues(sourceRegion).Add(float64(len(b.entries)))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.markRecovered(b.origin)
@@ -141,31 +141,31 @@ func (r *Relay) markRecovered(log crdt.Origin) {
 }
 
 // logFailure logs a failed read from sourceRegion. Repeated failures are logged at debug level.
-func (r *Relay) logFailure(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
+func (r *Relay) logFailure(log crdt.Origin, sourceRegion string, level slog.Level, msg string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if slices.Contains(r.loggedFailures[log], holder) {
+	if slices.Contains(r.loggedFailures[log], sourceRegion) {
 		level = slog.LevelDebug
 	} else {
-		r.loggedFailures[log] = append(r.loggedFailures[log], holder)
+		r.loggedFailures[log] = append(r.loggedFailures[log], sourceRegion)
 	}
 	at := region.EntryAttr(log, storedTail(r.sink, log).seq)
 	r.cfg.Logger.Log(context.Background(), level, msg, append([]any{at}, args...)...)
 }
 
-func (r *Relay) recordPeerReadFailure(log crdt.Origin, holder string, err error) {
+func (r *Relay) recordPeerReadFailure(log crdt.Origin, sourceRegion string, err error) {
 	cause := errorCauseLabel(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
 	if errors.Is(err, region.ErrTrimmed) { // harmless: that region's next status report will show that it no longer has the entries
-		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.OriginAttr(log))
+		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", sourceRegion, region.OriginAttr(log))
 		return
 	}
-	r.logFailure(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)
+	r.logFailure(log, sourceRegion, slog.LevelInfo, "a region cannot serve a log", "peer", sourceRegion, "cause", cause, "err", err)
 }
 
-// handleAllPeersFailed returns the retry delay for a log that could not be read from any region. If the cause is a bad
+// handleLogUnreadableFromAllPeers returns the retry delay for a log that could not be read from any region. If the cause is a bad
 // entry, it also reports that replication has stopped.
-func (r *Relay) handleAllPeersFailed(log crdt.Origin, err error) time.Duration {
+func (r *Relay) handleLogUnreadableFromAllPeers(log crdt.Origin, err error) time.Duration {
 	stop, ok := errors.AsType[*replicationStoppedError](err)
 	if !ok {
 		return r.cfg.PollInterval

@@ -9,9 +9,9 @@ import (
 )
 
 // relaySchedule schedules the relayed logs round-robin, one page per turn. At most one worker reads a log at a time.
-type relaySchedule map[crdt.Origin]*logSchedule
+type relaySchedule map[crdt.Origin]*logReadSchedule
 
-type logSchedule struct {
+type logReadSchedule struct {
 	lastReadStart  time.Time // when the last read of a page of this log began
 	nextReadAt     time.Time // earliest time at which the next page may be read
 	readInProgress bool
@@ -20,10 +20,10 @@ type logSchedule struct {
 // beginNextRead chooses the next log to read, and marks it as being read. Among the wanted logs whose retry delay has
 // passed, it takes the least recently read.
 func (t relaySchedule) beginNextRead(wanted []position.RelayRequest, now time.Time) (next position.RelayRequest, ok bool) {
-	var best *logSchedule
+	var best *logReadSchedule
 	for _, w := range wanted {
 		if t[w.Origin] == nil {
-			t[w.Origin] = &logSchedule{}
+			t[w.Origin] = &logReadSchedule{}
 		}
 		log := t[w.Origin]
 		if !log.readInProgress && !now.Before(log.nextReadAt) && (best == nil || log.lastReadStart.Before(best.lastReadStart)) {

@@ -22,8 +22,8 @@ type streamFault struct {
 	err                 error
 }
 
-// runSession reads the peer's stream from the stored position until an error occurs. It never returns nil.
-func (a *Applier) runSession(ctx context.Context) error {
+// runStreamSession reads the peer's stream from the stored position until an error occurs. It never returns nil.
+func (a *Applier) runStreamSession(ctx context.Context) error {
 	state, err := a.peer.State(ctx)
 	if err != nil {
 		return err
@@ -44,7 +44,7 @@ func (a *Applier) runSession(ctx context.Context) error {
 		case errors.Is(err, errStreamIdle):
 			knownLast, err = a.checkIdleStream(ctx, at, knownLast)
 		case err == nil && now.seq > at.seq:
-			err = fmt.Errorf("%w: entry %d after %d", errSessionBehindStore, now.seq, at.seq)
+			err = fmt.Errorf("%w: entry %d after %d", errReaderBehindDatabase, now.seq, at.seq)
 		}
 		if err != nil {
 			a.recordStreamFault(at.seq+1, err)
@@ -56,13 +56,13 @@ func (a *Applier) runSession(ctx context.Context) error {
 // checkIdleStream finds out why a stream delivers nothing, and returns the stream's last known sequence number. It
 // returns errStreamStalled if the stream holds entries that it has not delivered. It returns errStreamBehind if the
 // peer has written entries that are neither in the stream nor stored here.
-func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLast uint64) (uint64, error) {
-	if at.seq < knownLast {
-		return knownLast, fmt.Errorf("%w: it had %d, and sent up to %d", errStreamStalled, knownLast, at.seq)
+func (a *Applier) checkIdleStream(ctx context.Context, at logTail, knownLastSeq uint64) (uint64, error) {
+	if at.seq < knownLastSeq {
+		return knownLastSeq, fmt.Errorf("%w: it had %d, and sent up to %d", errStreamStalled, knownLastSeq, at.seq)
 	}
 	head := a.cfg.ReportedLogHead(a.cfg.Peer) // read this first, or an entry written during the check would seem missing from the stream
 	if storedTail(a.sink, head.Origin).seq >= head.Seq {
-		return knownLast, nil
+		return knownLastSeq, nil
 	}
 	state, err := a.peer.State(ctx)
 	if err == nil && state.LastSeq <= at.seq && storedTail(a.sink, head.Origin).seq < head.Seq {
@@ -140,13 +140,13 @@ func (a *Applier) deliverNextBatch(ctx context.Context, s Session, b entryBatch)
 // network. After two in a row at the same entry, that entry is fetched over HTTP instead.
 func (a *Applier) recordStreamFault(seq uint64, err error) {
 	switch errorCauseLabel(err) {
-	case causeGap:
+	case restartCauseLogGap:
 		a.metrics.gaps.Inc()
-	case causeFork:
+	case restartCauseLogForked:
 		a.metrics.forks.Inc()
-	case causeUndecodable:
+	case restartCauseUndecodableEntry:
 		a.metrics.undecodableEntries.Inc()
-	case causeStreamStalled:
+	case restartCauseStreamStalled:
 	default:
 		return
 	}

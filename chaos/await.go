@@ -27,14 +27,14 @@ func awaitableStates() []awaitableState {
 		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Bootstrap != nil && s.Bootstrap.Donor != "" }},
 		{"salvages", "replays its own log", func(s region.Status) bool {
 			return s.Recovery.DataState == string(recovery.ReplayingStream) || strings.HasPrefix(s.NotReadyReason, "it reads back") || // Older builds do not report DataState, so also search the human-readable reason.
-				hasLag(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
+				hasLagInMatchingLog(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
-		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLag(s, func(string) bool { return true }) }},
+		{"behind", "has unapplied entries", func(s region.Status) bool { return hasLagInMatchingLog(s, func(string) bool { return true }) }},
 	}
 }
 
 // hasLagInMatchingLog reports whether the region is behind on any replication log whose name matches.
-func hasLag(s region.Status, matches func(log string) bool) bool {
+func hasLagInMatchingLog(s region.Status, matches func(log string) bool) bool {
 	for log, lag := range s.Lag {
 		if lag.Entries > 0 && matches(log) {
 			return true
@@ -44,13 +44,13 @@ func hasLag(s region.Status, matches func(log string) bool) bool {
 }
 
 // AwaitState returns an action that waits until a region reaches a state, as in "eu ready". A timeout is not an error.
-func (w *World) AwaitState(words []string, timeout time.Duration) (Action, error) {
+func (w *World) AwaitState(args []string, timeout time.Duration) (Action, error) {
 	var names []string
 	for _, s := range awaitableStates() {
-		if names = append(names, s.name); len(words) != 2 || words[1] != s.name {
+		if names = append(names, s.name); len(args) != 2 || args[1] != s.name {
 			continue
 		}
-		name, err := w.parseRegion(words[:1])
+		name, err := w.parseRegion(args[:1])
 		return Action{
 			Do:                func(ctx context.Context) error { return w.waitForState(ctx, name, s, timeout) },
 			EffectDescription: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.description, timeout),

@@ -3,8 +3,8 @@ package chaos
 import "context"
 
 // FillDisk returns a fault that uses up all free space on the disk of a region's database.
-func (w *World) FillDisk(words []string) (Fault, error) {
-	region, m, err := w.parseLocalRegion(words)
+func (w *World) FillDisk(args []string) (Fault, error) {
+	region, m, err := w.parseLocalRegion(args)
 	return Fault{
 		Name:   "fill " + region,
 		Inject: func(context.Context) error { return m.FillDisk(region) },

@@ -13,7 +13,7 @@ const (
 )
 
 // DamageStream returns a fault that kills a region, damages its stream files as mode says, and restarts the region.
-func (w *World) DamageStream(words []string, mode string) (Fault, error) {
+func (w *World) DamageStream(args []string, mode string) (Fault, error) {
 	how := StreamDamage(mode)
 	effect, ok := map[StreamDamage]string{
 		DamageDelete: "is deleted", DamageTruncate: "has lost its last bytes", DamageCorrupt: "has a wrong byte", DamageRollback: "is the one that was saved",
@@ -21,8 +21,8 @@ func (w *World) DamageStream(words []string, mode string) (Fault, error) {
 	if !ok {
 		return Fault{}, usageErrorf("unknown mode %q: the modes are %s, %s, %s and %s", mode, DamageDelete, DamageTruncate, DamageCorrupt, DamageRollback)
 	}
-	region, m, err := w.parseLocalRegion(words)
-	return w.withRestartAsHeal(regionProcessName(region), Fault{
+	region, m, err := w.parseLocalRegion(args)
+	return w.healedByRestarting(regionProcessName(region), Fault{
 		Name:              "harm " + region,
 		Inject:            func(ctx context.Context) error { return m.DamageStream(ctx, region, how) },
 		EffectDescription: region + " starts again, and its stream " + effect,

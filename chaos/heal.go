@@ -13,14 +13,14 @@ import (
 //
 // Two regions as arguments ("us eu") select the links between them. One region ("eu") selects its links, clock and
 // database. No arguments select everything.
-func (w *World) Heal(words []string) (Action, error) {
-	if len(words) == 0 {
+func (w *World) Heal(args []string) (Action, error) {
+	if len(args) == 0 {
 		return Action{
 			Do:                w.healAll,
 			EffectDescription: "every link and every clock is as in topology.yaml, and no database is stalled; killed, paused or destroyed parts still need a start",
 		}, nil
 	}
-	e, err := parseLinkSet(w.Topology, words)
+	e, err := parseLinkSet(w.Topology, args)
 	if err != nil {
 		return Action{}, err
 	}

@@ -17,27 +17,27 @@ type linkSet struct {
 }
 
 // parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
-func parseLinkSet(topo *topology.Topology, words []string) (linkSet, error) {
-	if ends := topo.LinkEndpointNames(); len(words) == 1 && slices.Contains(ends, words[0]) {
-		peers := slices.DeleteFunc(ends, func(name string) bool { return name == words[0] })
-		return linkSet{region: words[0], peers: peers, includesAllPeers: true}, nil
+func parseLinkSet(topo *topology.Topology, args []string) (linkSet, error) {
+	if ends := topo.LinkEndpointNames(); len(args) == 1 && slices.Contains(ends, args[0]) {
+		peers := slices.DeleteFunc(ends, func(name string) bool { return name == args[0] })
+		return linkSet{region: args[0], peers: peers, includesAllPeers: true}, nil
 	}
-	a, b, direction, err := parseRegionPair(topo, words)
+	a, b, direction, err := parseRegionPair(topo, args)
 	return linkSet{region: a, peers: []string{b}, direction: direction}, err
 }
 
 // parseRegionPair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
-func parseRegionPair(topo *topology.Topology, words []string) (a, b string, d links.Direction, err error) {
+func parseRegionPair(topo *topology.Topology, args []string) (a, b string, d links.Direction, err error) {
 	known := strings.Join(topo.LinkEndpointNames(), ", ")
-	switch len(words) {
+	switch len(args) {
 	case 1:
 		oneWay := false
-		if a, b, oneWay = strings.Cut(strings.NewReplacer(`\`, "", `'`, "", `"`, "").Replace(words[0]), ">"); !oneWay {
-			return "", "", d, usageErrorf("%q is not a pair of regions: write two of %s, or one way as 'us>eu'", words[0], known)
+		if a, b, oneWay = strings.Cut(strings.NewReplacer(`\`, "", `'`, "", `"`, "").Replace(args[0]), ">"); !oneWay {
+			return "", "", d, usageErrorf("%q is not a pair of regions: write two of %s, or one way as 'us>eu'", args[0], known)
 		}
 		d = links.OneWay
 	case 2:
-		a, b = words[0], words[1]
+		a, b = args[0], args[1]
 	default:
 		return "", "", d, usageErrorf("name one pair of regions: two of %s, or one way as 'us>eu'", known)
 	}
@@ -87,4 +87,4 @@ func (e linkSet) countLinks(topo *topology.Topology) int {
 	}))
 }
 
-func joinRegionNames(topo *topology.Topology) string { return strings.Join(topo.RegionNames(), ", ") }
+func formatRegionNames(topo *topology.Topology) string { return strings.Join(topo.RegionNames(), ", ") }

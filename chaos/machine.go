@@ -6,7 +6,7 @@ import "context"
 // A stack in containers does not implement it.
 type LocalProcesses interface {
 	// StartWithoutWaiting starts or resumes a process without waiting for it to become ready.
-	StartWithoutWaiting(ctx context.Context, part string) error
+	StartWithoutWaiting(ctx context.Context, processName string) error
 	// StallCommits blocks or delays the commits of a region's database until ResumeCommits is called or Postgres restarts.
 	StallCommits(ctx context.Context, region string, mode StallMode) error
 	ResumeCommits(ctx context.Context, region string) error
@@ -15,7 +15,7 @@ type LocalProcesses interface {
 	SaveDisks(ctx context.Context, region string) error
 	// RestoreDisks replaces a running region's database with the copy made by SaveDisks. With wholeMachine, it also
 	// restores the NATS stream and restarts the region. It does not wait for readiness.
-	RestoreDisks(ctx context.Context, region string, machine bool) error
+	RestoreDisks(ctx context.Context, region string, wholeMachine bool) error
 	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
 	DamageStream(ctx context.Context, region string, how StreamDamage) error
 	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
@@ -34,8 +34,8 @@ func (w *World) localProcesses() (LocalProcesses, error) {
 
 // parseLocalRegion is like parseRegion, and also returns the stack's LocalProcesses. It fails for a stack in
 // containers.
-func (w *World) parseLocalRegion(words []string) (region string, m LocalProcesses, err error) {
-	if region, err = w.parseRegion(words); err == nil {
+func (w *World) parseLocalRegion(args []string) (region string, m LocalProcesses, err error) {
+	if region, err = w.parseRegion(args); err == nil {
 		m, err = w.localProcesses()
 	}
 	return region, m, err

@@ -13,8 +13,8 @@ import (
 
 // Partition returns a fault that cuts the links between two regions ("us eu"), in one direction ("us>eu"), or between
 // one region and all others ("eu"). Healing always restores both directions.
-func (w *World) Partition(words []string, mode string) (Fault, error) {
-	e, err := parseLinkSet(w.Topology, words)
+func (w *World) Partition(args []string, mode string) (Fault, error) {
+	e, err := parseLinkSet(w.Topology, args)
 	if err != nil {
 		return Fault{}, err
 	}
@@ -29,7 +29,7 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 		broken = fmt.Sprintf("%s's data does not reach %s (%d links %s)", a, b, e.countLinks(w.Topology), health)
 	}
 	return Fault{
-		Name: "partition " + strings.Join(words, " "),
+		Name: "partition " + strings.Join(args, " "),
 		Inject: func(ctx context.Context) error {
 			return e.forEachPair(func(a, b string) error { return w.Network.Partition(ctx, a, b, e.direction, m) })
 		},
@@ -43,36 +43,36 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 
 // LatencyFault returns a fault that sets the round-trip time between two regions ("us eu 300ms"). jitter may be empty.
 // Healing restores the round-trip time of topology.yaml.
-func (w *World) LatencyFault(words []string, jitter string) (Fault, error) {
-	if len(words) != 3 {
+func (w *World) LatencyFault(args []string, jitter string) (Fault, error) {
+	if len(args) != 3 {
 		return Fault{}, usageErrorf("name two of %s and their round trip, such as %s %s 300ms, or reset",
-			joinRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
+			formatRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
-	a, b, _, err := parseRegionPair(w.Topology, words[:2])
+	a, b, _, err := parseRegionPair(w.Topology, args[:2])
 	if err != nil {
 		return Fault{}, err
 	}
-	rtt, plusMinus, err := parseLatency(words[2], jitter, w.Topology.Jitter)
+	rtt, plusMinus, err := parseLatency(args[2], jitter, w.Topology.Jitter)
 	if err != nil {
 		return Fault{}, err
 	}
 	set := func(rtt, jitter time.Duration) func(context.Context) error {
 		return func(ctx context.Context) error { return w.Network.SetLatency(ctx, a, b, rtt, jitter) }
 	}
-	usual := w.Topology.RoundTripTime(a, b)
+	configuredRTT := w.Topology.RoundTripTime(a, b)
 	return Fault{
-		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
+		Name: "latency " + strings.Join(args, " "), Inject: set(rtt, plusMinus), Heal: set(configuredRTT, min(w.Topology.Jitter, configuredRTT)),
 		EffectDescription: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), HealCommand: "latency reset",
 	}, nil
 }
 
 // parseLatency parses a round-trip time and a jitter. An empty jitter means the lesser of defaultJitter and rtt.
-func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, err error) {
+func parseLatency(rtt, jitter string, defaultJitter time.Duration) (d, j time.Duration, err error) {
 	if d, err = time.ParseDuration(rtt); err != nil || d < 0 {
 		return 0, 0, usageErrorf("%q is not a round trip: write it as 300ms or 1.5s", rtt)
 	}
 	if jitter == "" {
-		return d, min(d, usual), nil
+		return d, min(d, defaultJitter), nil
 	}
 	if j, err = time.ParseDuration(jitter); err != nil || j < 0 || j > d {
 		return 0, 0, usageErrorf("%q is not a jitter: write a duration from 0s to the round trip, %v", jitter, d)
@@ -82,17 +82,17 @@ func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, 
 
 // BandwidthFault returns a fault that limits the rate of each connection between two regions ("us eu 512KB/s"), in one
 // direction ("us>eu 512KB/s"), or of one region ("eu 512KB/s"). Healing removes the limit in both directions.
-func (w *World) BandwidthFault(words []string) (Fault, error) {
-	if len(words) < 2 {
+func (w *World) BandwidthFault(args []string) (Fault, error) {
+	if len(args) < 2 {
 		return Fault{}, usageErrorf("name a pair of %s and a rate, such as %s %s 512KB/s",
-			joinRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
+			formatRegionNames(w.Topology), w.Topology.RegionNames()[0], w.Topology.RegionNames()[1])
 	}
-	last := len(words) - 1
-	e, err := parseLinkSet(w.Topology, words[:last])
+	last := len(args) - 1
+	e, err := parseLinkSet(w.Topology, args[:last])
 	if err != nil {
 		return Fault{}, err
 	}
-	rate, err := parseBandwidth(words[last])
+	rate, err := parseBandwidth(args[last])
 	if err != nil {
 		return Fault{}, err
 	}
@@ -107,7 +107,7 @@ func (w *World) BandwidthFault(words []string) (Fault, error) {
 		broken = fmt.Sprintf("each connection carries at most %s from %s to %s", formatBandwidth(rate), a, b)
 	}
 	return Fault{
-		Name: "bandwidth " + strings.Join(words, " "), Inject: limit(e.direction, rate), Heal: limit(links.BothWays, 0),
+		Name: "bandwidth " + strings.Join(args, " "), Inject: limit(e.direction, rate), Heal: limit(links.BothWays, 0),
 		EffectDescription: broken, HealCommand: e.healCommand(),
 	}, nil
 }

@@ -14,14 +14,14 @@ const (
 
 // SkewClock returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
 // region. Healing restores the offset configured in topology.yaml.
-func (w *World) SkewClock(words []string) (Fault, error) {
-	if len(words) != 2 || !slices.Contains(w.Topology.RegionNames(), words[0]) {
-		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", joinRegionNames(w.Topology), w.Topology.RegionNames()[0])
+func (w *World) SkewClock(args []string) (Fault, error) {
+	if len(args) != 2 || !slices.Contains(w.Topology.RegionNames(), args[0]) {
+		return Fault{}, usageErrorf("name one of %s and a time, such as %s -200ms", formatRegionNames(w.Topology), w.Topology.RegionNames()[0])
 	}
-	region := words[0]
-	by, err := time.ParseDuration(words[1])
+	region := args[0]
+	by, err := time.ParseDuration(args[1])
 	if err != nil {
-		return Fault{}, usageErrorf("%q is not a duration: write it as -200ms or 1.5s, negative for a clock that is behind", words[1])
+		return Fault{}, usageErrorf("%q is not a duration: write it as -200ms or 1.5s, negative for a clock that is behind", args[1])
 	}
 	return Fault{
 		Name: fmt.Sprintf("skew %s %v", region, by),

@@ -15,7 +15,7 @@ const (
 )
 
 // StallCommits returns a fault that blocks or delays the commits of a region's database. Reads continue.
-func (w *World) StallCommits(words []string, mode string) (Fault, error) {
+func (w *World) StallCommits(args []string, mode string) (Fault, error) {
 	how := StallMode(mode)
 	effect, ok := map[StallMode]string{
 		StallBeforeCommit:   "nothing that %s writes is committed",
@@ -25,7 +25,7 @@ func (w *World) StallCommits(words []string, mode string) (Fault, error) {
 	if !ok {
 		return Fault{}, usageErrorf("unknown mode %q: the modes are %s, %s and %s", mode, StallBeforeCommit, StallCommitResponse, StallSlowCommits)
 	}
-	region, m, err := w.parseLocalRegion(words)
+	region, m, err := w.parseLocalRegion(args)
 	return Fault{
 		Name:              "stall " + region,
 		Inject:            func(ctx context.Context) error { return m.StallCommits(ctx, region, how) },

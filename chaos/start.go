@@ -9,62 +9,64 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-const progressInterval = time.Second
+const progressReportInterval = time.Second
 
 // Start returns an action that starts or resumes a process with its existing data, and waits until it is ready.
-func (w *World) Start(words []string) (Action, error) {
-	part, err := w.parseProcessName(words)
-	return Action{Do: func(ctx context.Context) error { return w.startAndWait(ctx, part) }, EffectDescription: part + " is up"}, err
+func (w *World) Start(args []string) (Action, error) {
+	processName, err := w.parseProcessName(args)
+	return Action{Do: func(ctx context.Context) error { return w.startAndWait(ctx, processName) }, EffectDescription: processName + " is up"}, err
 }
 
 // StartWithoutWaiting is like Start, but its action does not wait for the process to become ready.
-func (w *World) StartWithoutWaiting(words []string) (Action, error) {
+func (w *World) StartWithoutWaiting(args []string) (Action, error) {
 	m, err := w.localProcesses()
 	if err != nil {
 		return Action{}, err
 	}
-	part, err := w.parseProcessName(words)
+	processName, err := w.parseProcessName(args)
 	return Action{
-		Do:                func(ctx context.Context) error { return w.startWithPostgres(ctx, part, m.StartWithoutWaiting) },
-		EffectDescription: part + " runs, and may not serve yet",
+		Do: func(ctx context.Context) error {
+			return w.startAfterItsPostgres(ctx, processName, m.StartWithoutWaiting)
+		},
+		EffectDescription: processName + " runs, and may not serve yet",
 	}, err
 }
 
-func (w *World) startAndWait(ctx context.Context, part string) error {
-	return w.startWithPostgres(ctx, part, w.startWithProgress)
+func (w *World) startAndWait(ctx context.Context, processName string) error {
+	return w.startAfterItsPostgres(ctx, processName, w.startWithProgress)
 }
 
-// startWithPostgres calls the start function for the named process. If that process is a region with a local database,
+// startAfterItsPostgres calls the start function for the named process. If that process is a region with a local database,
 // the region's Postgres is started first.
-func (w *World) startWithPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
-	if r, ok := w.regionOfProcess(part); ok && !r.HasExternalDatabase() {
+func (w *World) startAfterItsPostgres(ctx context.Context, processName string, start func(context.Context, string) error) error {
+	if r, ok := w.regionOfProcess(processName); ok && !r.HasExternalDatabase() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
 			return err
 		}
 	}
-	return start(ctx, part)
+	return start(ctx, processName)
 }
 
 // startWithProgress starts one process and prints a progress line every second until the process is ready.
-func (w *World) startWithProgress(ctx context.Context, part string) error {
+func (w *World) startWithProgress(ctx context.Context, processName string) error {
 	started := make(chan error, 1)
-	go func() { started <- w.Processes.Start(ctx, part) }()
-	tick := time.NewTicker(progressInterval)
+	go func() { started <- w.Processes.Start(ctx, processName) }()
+	tick := time.NewTicker(progressReportInterval)
 	defer tick.Stop()
 	for start := time.Now(); ; {
 		select {
 		case err := <-started:
 			return err
 		case <-tick.C:
-			fmt.Fprintf(w.Progress, "%3.0fs  waiting for %s%s\n", time.Since(start).Seconds(), part, w.notReadySuffix(ctx, part))
+			fmt.Fprintf(w.Progress, "%3.0fs  waiting for %s%s\n", time.Since(start).Seconds(), processName, w.notReadyReasonSuffix(ctx, processName))
 		}
 	}
 }
 
-// notReadySuffix returns ": " and the reason why a region is not ready, to append to a progress line. It returns "" if
+// notReadyReasonSuffix returns ": " and the reason why a region is not ready, to append to a progress line. It returns "" if
 // the named process is not a region or gives no reason.
-func (w *World) notReadySuffix(ctx context.Context, part string) string {
-	if r, ok := w.regionOfProcess(part); ok {
+func (w *World) notReadyReasonSuffix(ctx context.Context, processName string) string {
+	if r, ok := w.regionOfProcess(processName); ok {
 		if s := w.fetchRegionStatus(ctx, r); s.NotReadyReason != "" {
 			return ": " + s.NotReadyReason
 		}
@@ -73,8 +75,8 @@ func (w *World) notReadySuffix(ctx context.Context, part string) string {
 }
 
 // regionOfProcess returns the region for a process name such as "region-eu", and false for other processes.
-func (w *World) regionOfProcess(part string) (topology.Region, bool) {
-	name, _ := strings.CutPrefix(part, "region-")
+func (w *World) regionOfProcess(processName string) (topology.Region, bool) {
+	name, _ := strings.CutPrefix(processName, "region-")
 	r, err := w.Topology.Region(name)
 	return r, err == nil
 }

@@ -60,9 +60,9 @@ func (w *World) Status(ctx context.Context) Status {
 	if err != nil {
 		s.LinksError = err.Error()
 	}
-	s.Links = groupByDirection(states)
+	s.Links = mergeLinksByDirection(states)
 	asking.Wait()
-	setMissingEntries(s.Regions)
+	computeReplicationBacklogs(s.Regions)
 	return s
 }
 
@@ -84,18 +84,18 @@ func (w *World) inspectRegion(ctx context.Context, r topology.Region) RegionStat
 	return s
 }
 
-func (w *World) processState(part string) ProcessState {
+func (w *World) processState(processName string) ProcessState {
 	switch {
-	case !w.Processes.Alive(part):
+	case !w.Processes.Alive(processName):
 		return Dead
-	case w.Processes.Paused(part):
+	case w.Processes.Paused(processName):
 		return Paused
 	}
 	return Up
 }
 
-// setMissingEntries computes how many entries of each log each region is behind the most advanced region.
-func setMissingEntries(regions []RegionStatus) {
+// computeReplicationBacklogs computes how many entries of each log each region is behind the most advanced region.
+func computeReplicationBacklogs(regions []RegionStatus) {
 	heads := crdt.Vector{}
 	for _, r := range regions {
 		heads.Join(r.appliedVector)
@@ -110,9 +110,9 @@ func setMissingEntries(regions []RegionStatus) {
 	}
 }
 
-// groupByDirection combines the NATS link and the HTTP link from one region to another into one LinkStatus. Links of
+// mergeLinksByDirection combines the NATS link and the HTTP link from one region to another into one LinkStatus. Links of
 // the witness (the tie-breaking voter) have only NATS.
-func groupByDirection(states []links.LinkState) []LinkStatus {
+func mergeLinksByDirection(states []links.LinkState) []LinkStatus {
 	all := []LinkStatus{} // not nil, so that an empty list is encoded as [] in JSON
 	for _, nats := range states {
 		if nats.Protocol != topology.NATS {

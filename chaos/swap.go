@@ -4,13 +4,13 @@ import "context"
 
 // SwapBuild returns a fault that restarts a region with another executable, as in "eu ../old/region". If the
 // path is omitted, the region uses the default executable.
-func (w *World) SwapBuild(words []string) (Fault, error) {
+func (w *World) SwapBuild(args []string) (Fault, error) {
 	program, says := "", " starts again with its own build"
-	if len(words) == 2 {
-		program, says = words[1], " starts again with another build"
-		words = words[:1]
+	if len(args) == 2 {
+		program, says = args[1], " starts again with another build"
+		args = args[:1]
 	}
-	region, m, err := w.parseLocalRegion(words)
+	region, m, err := w.parseLocalRegion(args)
 	return Fault{
 		Name:   "swap " + region,
 		Inject: func(ctx context.Context) error { return m.SwapRegionExecutable(ctx, region, program) },

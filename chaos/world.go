@@ -22,13 +22,13 @@ type World struct {
 type Processes interface {
 	ProcessNames() []string
 	// Kill sends SIGKILL to the named process. Killing a dead process is not an error.
-	Kill(part string) error
+	Kill(processName string) error
 	// Pause suspends the named process. Pausing a dead process is an error.
-	Pause(ctx context.Context, part string) error
+	Pause(ctx context.Context, processName string) error
 	// Alive reports whether the named process exists, paused or not.
-	Alive(part string) bool
+	Alive(processName string) bool
 	// Paused reports whether the named process is suspended.
-	Paused(part string) bool
+	Paused(processName string) bool
 	// SkewClock overrides the configured offset of a region's clock, across restarts, until ResetClockSkew is called.
 	SkewClock(region string, by time.Duration) error
 	ResetClockSkew(region string) error
@@ -37,7 +37,7 @@ type Processes interface {
 	// HasData reports whether a region has a database, running or not.
 	HasData(region string) bool
 	// Start starts or resumes the named process with its existing data, and waits until it is ready.
-	Start(ctx context.Context, part string) error
+	Start(ctx context.Context, processName string) error
 }
 
 // Sleep waits for d. It returns ctx.Err() if ctx is done first.

@@ -35,8 +35,8 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
-	r := request.Atomic(b.encodedWrites.Bytes())
-	claims := b.deduplicatingClaims()
+	r := request.AtomicBatch(b.encodedWrites.Bytes())
+	claims := b.claimsThatPreventDuplicates()
 	t := &call{request: r, keys: b.keys, canRetryInAnyRegion: len(claims) > 0}
 	response, err := s.runCall(ctx, t, opts)
 	if err == nil {

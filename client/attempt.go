@@ -47,7 +47,7 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 		GetConn: func(string) { dialed = true }, // a custom http.RoundTripper may never call these httptrace hooks
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
-	r.TraceParent, r.TraceState = traceOf(ctx)
+	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
 	if err != nil {
 		if err = e.recordNoResponse(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
@@ -65,7 +65,7 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	}
 	response, err = read(resp, body)
 	e.setAvailable(!errors.Is(err, request.NotReady))
-	return response, resp.StatusCode, outcomeOf(err), err
+	return response, resp.StatusCode, outcomeOfError(err), err
 }
 
 // recordNoResponse marks the endpoint as unavailable, unless the caller canceled the request or had a very short
@@ -80,9 +80,9 @@ func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err
 // errWrongRegion means that a region refused a write that was addressed to a different region.
 const errWrongRegion = request.Reason("other-region")
 
-// outcomeOf determines from an error response whether the request may have taken effect (see docs/api.md). Most errors
+// outcomeOfError determines from an error response whether the request may have taken effect (see docs/api.md). Most errors
 // of a proxy leave that unknown, because the proxy may fail after a region has committed the write.
-func outcomeOf(err error) attemptOutcome {
+func outcomeOfError(err error) attemptOutcome {
 	p := (*Problem)(nil)
 	switch {
 	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // ErrNotAcknowledged is final, because the write was committed
@@ -98,14 +98,14 @@ func outcomeOf(err error) attemptOutcome {
 // probe reports whether the endpoint is ready, and records which region serves it. Probes detect recovery without
 // risking an application's request. Each probe uses a new connection, because a pooled connection may have caused the
 // failure.
-func (c *Client) probe(ctx context.Context, e *endpoint) (serves bool) {
+func (c *Client) probe(ctx context.Context, e *endpoint) (ready bool) {
 	ctx, cancel := context.WithTimeout(ctx, unresponsiveAfter)
 	defer cancel()
 	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.probeClient, e.address)
 	if err == nil {
 		e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	}
-	serves = err == nil && resp.StatusCode == http.StatusOK
-	e.setAvailable(serves)
-	return serves
+	ready = err == nil && resp.StatusCode == http.StatusOK
+	e.setAvailable(ready)
+	return ready
 }

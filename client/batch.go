@@ -18,10 +18,10 @@ import (
 // Batch holds up to 100,000 writes, of 8 MiB in total, for one request. With Session.Do each write succeeds or fails
 // independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
-	encodedWrites         bytes.Buffer
-	err                   error   // the first error in validating or encoding a write
-	nextWriteOptions      options // the options for the next write that is added
-	deleteOrExpiryIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists
+	encodedWrites                  bytes.Buffer
+	err                            error   // the first error in validating or encoding a write
+	nextWriteOptions               options // the options for the next write that is added
+	deletingOrExpiringWriteIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists
 
 	keys              []string // the key of each write, for choosing a region; "" for the claim or release of a name
 	claimsAndReleases []claimOrRelease
@@ -60,7 +60,7 @@ func (b *Batch) appendLine(l batchLine) {
 		l.IfMatch = "*"
 	}
 	if b.nextWriteOptions.hasExpiryOrIfExists() || strings.HasSuffix(l.Op, deleteOpSuffix) {
-		b.deleteOrExpiryIndexes = append(b.deleteOrExpiryIndexes, b.Len())
+		b.deletingOrExpiringWriteIndexes = append(b.deletingOrExpiringWriteIndexes, b.Len())
 	}
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[len(b.keys)-1] = ""
@@ -92,7 +92,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 		return nil, errors.New("client: a batch with Claim or Release is for Atomic, not for Do")
 	}
 	r := request.Batch(b.encodedWrites.Bytes())
-	if len(b.deleteOrExpiryIndexes) > 0 {
+	if len(b.deletingOrExpiringWriteIndexes) > 0 {
 		r.MinBatchFormat = format.Deletion
 	}
 	results, err := s.sendBatch(ctx, r, b.Len(), opts)
@@ -135,7 +135,7 @@ func (b *Batch) requestForSubset(lines [][]byte, indexes []int) request.Request 
 	r := request.Batch(nil)
 	for _, i := range indexes { // send each write's original index as its id, from which the server derives the write's idempotency key
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
-		if _, newer := slices.BinarySearch(b.deleteOrExpiryIndexes, i); newer {
+		if _, newer := slices.BinarySearch(b.deletingOrExpiringWriteIndexes, i); newer {
 			r.MinBatchFormat = format.Deletion
 		}
 	}

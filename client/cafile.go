@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// caFileTransport is an http.RoundTripper that reloads Config.CAFile. Each change of the file starts a new connection
+// caReloadingTransport is an http.RoundTripper that reloads Config.CAFile. Each change of the file starts a new connection
 // pool.
-type caFileTransport struct {
+type caReloadingTransport struct {
 	file          string
 	baseTransport *http.Transport
 
@@ -27,12 +27,12 @@ type caFileTransport struct {
 // enableCAFileReload makes the HTTP client trust the certificate authorities in file, and reload the file when it
 // changes. The client's transport must be an *http.Transport.
 func enableCAFileReload(httpClient *http.Client, file string) error {
-	a := &caFileTransport{file: file, baseTransport: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
+	a := &caReloadingTransport{file: file, baseTransport: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
 	httpClient.Transport = a
 	return a.load()
 }
 
-func (a *caFileTransport) load() error {
+func (a *caReloadingTransport) load() error {
 	a.loadedAt = time.Now()
 	content, err := os.ReadFile(a.file)
 	if err != nil {
@@ -52,7 +52,7 @@ func (a *caFileTransport) load() error {
 	return nil
 }
 
-func (a *caFileTransport) currentTransport() *http.Transport {
+func (a *caReloadingTransport) currentTransport() *http.Transport {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if time.Since(a.loadedAt) >= reloadInterval {
@@ -61,9 +61,9 @@ func (a *caFileTransport) currentTransport() *http.Transport {
 	return a.transport
 }
 
-func (a *caFileTransport) CloseIdleConnections() { a.currentTransport().CloseIdleConnections() }
+func (a *caReloadingTransport) CloseIdleConnections() { a.currentTransport().CloseIdleConnections() }
 
-func (a *caFileTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a *caReloadingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	via := a.currentTransport()
 	resp, err := via.RoundTrip(r)
 	if err == nil && r.Method == http.MethodGet && resp.TLS != nil && len(resp.TLS.VerifiedChains) > 0 {
@@ -76,7 +76,7 @@ func (a *caFileTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 // file. This ends long responses such as a change feed.
 type certCheckingBody struct {
 	io.ReadCloser
-	caTransport           *caFileTransport
+	caTransport           *caReloadingTransport
 	lastVerifiedTransport *http.Transport
 	chain                 []*x509.Certificate
 }

@@ -34,8 +34,8 @@ type call struct {
 
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
-	older := 0        // the number of endpoints whose build does not support the request
-	var lacking error // a refusal that another region might not repeat: an unknown erasure, or too little stock
+	olderBuilds := 0          // the number of endpoints whose build does not support the request
+	var regionalRefusal error // a refusal that another region might not repeat: an unknown erasure, or too little stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return response, false, nil
@@ -53,7 +53,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		switch {
 		case t.canRetryInAnyRegion && outcome == outcomeUnknown: // try the next endpoint
 		case t.unknownOutcomeErr != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the retry was denied, but the earlier attempt may have committed
-			return response, true, &unknownOutcomeError{stripProblemType(err)}
+			return response, true, &unknownOutcomeError{toPlainError(err)}
 		case !t.canRetryInAnyRegion && errors.As(err, new(routerRetryError)): // a router retried the write, and the router's first attempt may have committed
 			return response, true, &unknownOutcomeError{err}
 		case t.unknownOutcomeErr != nil && !t.canRetryInAnyRegion && outcome == outcomeFinal && !t.resolvesUnknownOutcome(err):
@@ -64,13 +64,13 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 				return response, true, err
 			}
 		case errors.Is(err, ErrOlderBuild):
-			if older, t.lastErr = older+1, cmp.Or(t.lastErr, err); older == len(t.endpoints) && t.unknownOutcomeErr == nil {
+			if olderBuilds, t.lastErr = olderBuilds+1, cmp.Or(t.lastErr, err); olderBuilds == len(t.endpoints) && t.unknownOutcomeErr == nil {
 				return response, true, err
 			}
 		case t.isErasure() && errors.Is(err, ErrNotFound):
-			lacking = err
+			regionalRefusal = err
 		case errors.Is(err, ErrEscrowUnavailable):
-			lacking, t.lastErr = cmp.Or(lacking, err), err
+			regionalRefusal, t.lastErr = cmp.Or(regionalRefusal, err), err
 		case outcome == outcomeFinal:
 			return response, true, err
 		case outcome == outcomeUnknown && !t.request.IsRead() && (at.region == "" || e.isMultiRegion()):
@@ -82,10 +82,10 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			t.lastErr = err
 		}
 	}
-	if t.unknownOutcomeErr != nil && errors.Is(lacking, ErrEscrowUnavailable) { // keep retrying: an earlier attempt got no response, and may have taken the stock
+	if t.unknownOutcomeErr != nil && errors.Is(regionalRefusal, ErrEscrowUnavailable) { // keep retrying: an earlier attempt got no response, and may have taken the stock
 		return response, false, nil
 	}
-	return response, lacking != nil, lacking
+	return response, regionalRefusal != nil, regionalRefusal
 }
 
 // errIdempotencyKeyReused means that the idempotency key belongs to another request.
@@ -114,14 +114,14 @@ func (t *call) wrapBatchLineError(err error) error {
 
 // attempt sends the request to the endpoint e. A read times out after readTimeout, unless no other endpoint is left to
 // try.
-func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Response, attemptOutcome, error) {
+func (t *call) attempt(ctx context.Context, e *endpoint, isLastEndpoint bool) (request.Response, attemptOutcome, error) {
 	if t.canRetryInAnyRegion {
 		return t.attemptInAnyRegion(ctx, e)
 	}
 	if !t.request.IsRead() {
 		return t.attemptWrite(ctx, e)
 	}
-	if !last {
+	if !isLastEndpoint {
 		var done context.CancelFunc
 		ctx, done = context.WithTimeout(ctx, readTimeout)
 		defer done()
@@ -158,8 +158,8 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 
 // restrictRetriesTo records that the write may have taken effect at dest. Only that region knows the idempotency key,
 // so all retries go there, unless canRetryInAnyRegion is set.
-func (t *call) restrictRetriesTo(dest destination, why error) {
-	t.unknownOutcomeErr = cmp.Or(t.unknownOutcomeErr, why)
+func (t *call) restrictRetriesTo(dest destination, cause error) {
+	t.unknownOutcomeErr = cmp.Or(t.unknownOutcomeErr, cause)
 	if !t.canRetryInAnyRegion {
 		t.endpoints, t.requiredRegion = []*endpoint{dest.endpoint}, dest.region
 	}
@@ -169,7 +169,7 @@ func (t *call) restrictRetriesTo(dest destination, why error) {
 // false if no other endpoint can be in that region.
 func (t *call) redirectToHomeRegion(e *endpoint, home string) bool {
 	there := slices.DeleteFunc(t.client.orderedEndpoints(), func(o *endpoint) bool {
-		place := o.locationRegion()
+		place := o.hostingRegion()
 		return o == e || place != home && place != "" // keep endpoints whose region is unknown
 	})
 	if len(there) > 0 {
@@ -179,12 +179,12 @@ func (t *call) redirectToHomeRegion(e *endpoint, home string) bool {
 }
 
 // timeoutError returns the error for a call whose context has ended.
-func (t *call) timeoutError(why error) error {
+func (t *call) timeoutError(cause error) error {
 	switch {
 	case t.unknownOutcomeErr != nil:
 		return &unknownOutcomeError{t.unknownOutcomeErr}
 	case t.lastErr != nil:
-		return fmt.Errorf("%w: %w", why, t.lastErr)
+		return fmt.Errorf("%w: %w", cause, t.lastErr)
 	}
-	return why
+	return cause
 }

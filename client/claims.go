@@ -49,16 +49,16 @@ func (b *Batch) keyAt(index int) string {
 // second execution of the batch would find these names taken, and fail.
 //
 // Unicode names have several equivalent spellings, so a non-ASCII name may equal any name of the same claimant.
-func (b *Batch) deduplicatingClaims() []claimOrRelease {
-	lines, releases := map[string]int{}, map[string]bool{}
+func (b *Batch) claimsThatPreventDuplicates() []claimOrRelease {
+	writesByName, releasesNonASCII := map[string]int{}, map[string]bool{}
 	for _, h := range b.claimsAndReleases {
-		if lines[h.name]++; h.op == releaseOp {
-			releases[h.claimant] = releases[h.claimant] || hasNonASCII(h.name)
+		if writesByName[h.name]++; h.op == releaseOp {
+			releasesNonASCII[h.claimant] = releasesNonASCII[h.claimant] || hasNonASCII(h.name)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(b.claimsAndReleases), func(h claimOrRelease) bool {
-		beyond, released := releases[h.claimant]
-		return h.op != claimOp || lines[h.name] > 1 || released && (beyond || hasNonASCII(h.name))
+		releasedNonASCII, released := releasesNonASCII[h.claimant]
+		return h.op != claimOp || writesByName[h.name] > 1 || released && (releasedNonASCII || hasNonASCII(h.name))
 	})
 }
 
@@ -66,14 +66,14 @@ func hasNonASCII(name string) bool {
 	return strings.ContainsFunc(name, func(c rune) bool { return c > unicode.MaxASCII })
 }
 
-// initialClaimTimeout is the timeout for the first attempt of a batch that claims a unique name. The timeout doubles
+// firstClaimAttemptTimeout is the timeout for the first attempt of a batch that claims a unique name. The timeout doubles
 // each time it expires, so that a slow deployment eventually gets enough time.
-const initialClaimTimeout = 3 * time.Second
+const firstClaimAttemptTimeout = 3 * time.Second
 
 // attemptInAnyRegion makes one attempt of a write that is safe to repeat in any region: a data erasure, or a batch that
 // claims a unique name. It records whether the write may have taken effect.
 func (t *call) attemptInAnyRegion(ctx context.Context, e *endpoint) (request.Response, attemptOutcome, error) {
-	t.attemptTimeout = cmp.Or(t.attemptTimeout, initialClaimTimeout)
+	t.attemptTimeout = cmp.Or(t.attemptTimeout, firstClaimAttemptTimeout)
 	attemptCtx, cancel := context.WithTimeout(ctx, t.attemptTimeout)
 	defer cancel()
 	response, o, err := t.client.attempt(attemptCtx, e, t.request)
@@ -84,7 +84,7 @@ func (t *call) attemptInAnyRegion(ctx context.Context, e *endpoint) (request.Res
 		o = outcomeUnknown
 	}
 	if t.unknownOutcomeErr == nil && (o == outcomeUnknown || errors.As(err, new(routerRetryError))) {
-		t.unknownOutcomeErr = stripProblemType(err)
+		t.unknownOutcomeErr = toPlainError(err)
 	}
 	if t.idempotentWrite != nil && t.unknownOutcomeErr != nil {
 		t.idempotentWrite.sentTo = destination{e, response.Region}
@@ -97,9 +97,9 @@ type routerRetryError struct{ error }
 
 func (e routerRetryError) Unwrap() error { return e.error }
 
-// stripProblemType returns an error that has only the text of err. An unknown outcome must not wrap a *Problem, because
+// toPlainError returns an error that has only the text of err. An unknown outcome must not wrap a *Problem, because
 // callers take a *Problem to mean that nothing was written.
-func stripProblemType(err error) error {
+func toPlainError(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
 	}
@@ -111,7 +111,7 @@ func stripProblemType(err error) error {
 func (s *Session) resolveRefusedRetry(t *call, claims []claimOrRelease, count int, err error) ([]Result, error) {
 	claim, p := findRejectedClaim(claims, err)
 	if p == nil {
-		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", stripProblemType(err))}
+		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", toPlainError(err))}
 	}
 	if p.Claimant != claim.claimant {
 		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", err)}

@@ -51,7 +51,7 @@ func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option)
 	if by == 0 && !(options{}).with(opts).hasExpiryOrIfExists() {
 		return s.Counter(ctx, key)
 	}
-	return parseCounterValue(s.do(ctx, request.Add(key, by), opts...))
+	return parseCounterValue(s.do(ctx, request.AddToCounter(key, by), opts...))
 }
 
 func parseCounterValue(a request.Response, err error) (int64, error) {

@@ -129,9 +129,9 @@ func withoutKeepAlives(base http.Client) *http.Client {
 	return &base
 }
 
-func newTransport(secure *tls.Config) *http.Transport {
+func newTransport(tlsConfig *tls.Config) *http.Transport {
 	return &http.Transport{
-		TLSClientConfig:     secure,
+		TLSClientConfig:     tlsConfig,
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&dial.Dialer{Timeout: 1500 * time.Millisecond}).DialContext,
 		TLSHandshakeTimeout: 2 * time.Second,

@@ -24,9 +24,9 @@ type tokenSource struct {
 	file        string
 	allowedURLs []*url.URL
 
-	mu       sync.Mutex
-	value    string
-	loadedAt time.Time
+	mu          sync.Mutex
+	cachedToken string
+	loadedAt    time.Time
 }
 
 // newTokenSource returns nil if c configures no token. Its errors never contain the token.
@@ -37,7 +37,7 @@ func newTokenSource(c Config) (t *tokenSource, err error) {
 	if c.Token != "" && c.TokenFile != "" {
 		return nil, errors.New("client: set Token or TokenFile, and not both")
 	}
-	t = &tokenSource{file: c.TokenFile, value: strings.TrimSpace(c.Token), loadedAt: time.Now()}
+	t = &tokenSource{file: c.TokenFile, cachedToken: strings.TrimSpace(c.Token), loadedAt: time.Now()}
 	for _, address := range c.Addresses {
 		u, _ := url.Parse(address) // withDefaults has validated the address
 		if u.Scheme != "https" && !loopback.IsHost(u.Host) {
@@ -46,14 +46,14 @@ func newTokenSource(c Config) (t *tokenSource, err error) {
 		t.allowedURLs = append(t.allowedURLs, u)
 	}
 	if t.file != "" {
-		t.value, err = readToken(t.file)
-	} else if !isToken(t.value) {
+		t.cachedToken, err = readToken(t.file)
+	} else if !isWellFormedToken(t.cachedToken) {
 		err = errors.New("client: Token must be one word of ASCII")
 	}
 	return t, err
 }
 
-func isToken(word string) bool {
+func isWellFormedToken(word string) bool {
 	return word != "" && !strings.ContainsFunc(word, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
@@ -65,7 +65,7 @@ func readToken(file string) (string, error) {
 	}
 	for line := range strings.Lines(string(content)) {
 		line, _, _ = strings.Cut(" "+strings.ReplaceAll(line, "\t", " "), " #")
-		if line = strings.TrimSpace(line); isToken(line) {
+		if line = strings.TrimSpace(line); isWellFormedToken(line) {
 			return line, nil
 		}
 	}
@@ -80,10 +80,10 @@ func (t *tokenSource) current() string {
 	if t.file != "" && time.Since(t.loadedAt) >= reloadInterval {
 		t.loadedAt = time.Now()
 		if next, err := readToken(t.file); err == nil {
-			t.value = next
+			t.cachedToken = next
 		}
 	}
-	return t.value
+	return t.cachedToken
 }
 
 // wrapClient returns a copy of the HTTP client that adds the token to its requests.

@@ -27,10 +27,10 @@ func newEndpoint(address string) *endpoint {
 // Bounds of the exponential backoff between probes of an unavailable endpoint.
 const minProbeBackoff, maxProbeBackoff = 200 * time.Millisecond, 5 * time.Second
 
-func (e *endpoint) setAvailable(yes bool) {
+func (e *endpoint) setAvailable(available bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if yes {
+	if available {
 		e.probeBackoff = 0
 		return
 	}
@@ -57,8 +57,8 @@ func (e *endpoint) recordResponder(region, router string) {
 	e.routerRegion = router
 }
 
-// locationRegion returns the region in which the endpoint is located, or "" if that is not known yet.
-func (e *endpoint) locationRegion() string {
+// hostingRegion returns the region in which the endpoint is located, or "" if that is not known yet.
+func (e *endpoint) hostingRegion() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return cmp.Or(e.routerRegion, e.lastServingRegion)
@@ -73,17 +73,17 @@ func (e *endpoint) isMultiRegion() bool {
 
 // targetRegion returns the region to which a write is addressed, so that a retry cannot commit in a second region.
 // Behind a router or proxy, only writes with the option Once are retried. Other writes get "", which allows any region.
-func (e *endpoint) targetRegion(named bool) string {
+func (e *endpoint) targetRegion(hasOnceOption bool) string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.multiRegion && !named {
+	if e.multiRegion && !hasOnceOption {
 		return ""
 	}
 	return e.lastServingRegion
 }
 
 // checkAvailability reports whether the endpoint is available, and whether a health probe is due.
-func (e *endpoint) checkAvailability(now time.Time) (available, probe bool) {
+func (e *endpoint) checkAvailability(now time.Time) (available, probeDue bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.probeBackoff == 0 {

@@ -55,7 +55,7 @@ func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 		})
 	}
 	more()
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Stop(t, "eu")
 	more()
 	w.Heal(t, "us", "eu")

@@ -63,7 +63,7 @@ func (f *feedConn) close() {
 func (w *watchState) orderedEndpoints() []*endpoint {
 	var home, others []*endpoint
 	for _, e := range w.session.client.orderedEndpoints() {
-		if slices.Contains(w.pinnedKeyRegions, e.locationRegion()) && e.isAvailable() {
+		if slices.Contains(w.pinnedKeyRegions, e.hostingRegion()) && e.isAvailable() {
 			home = append(home, e)
 		} else {
 			others = append(others, e)
@@ -88,7 +88,7 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 			lacking = true
 		case errors.Is(err, errNoRoute):
 			older, err = older+1, fmt.Errorf("%w: %s has no feed", ErrOlderBuild, e.address)
-		case errors.As(err, new(*Problem)) && outcomeOf(err) == outcomeFinal:
+		case errors.As(err, new(*Problem)) && outcomeOfError(err) == outcomeFinal:
 			return nil, true, err
 		}
 	}
@@ -100,16 +100,16 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 }
 
 // openFeed opens a change feed at the endpoint e within readTimeout. The last endpoint to try gets Config.Timeout.
-func (w *watchState) openFeed(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
+func (w *watchState) openFeed(ctx context.Context, e *endpoint, isLastEndpoint bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout
-	if last {
+	if isLastEndpoint {
 		timeout = c.cfg.Timeout
 	}
 	f, seen := &feedConn{endpoint: e, openedAt: time.Now()}, Attempt{Address: e.address, Method: http.MethodGet, Class: "changes"}
 	f.ctx, f.cancel = context.WithCancel(ctx)
 	f.idleTimer = time.AfterFunc(timeout, f.cancel)
 	r := request.Changes(w.prefixes, w.lastEventID)
-	r.TraceParent, r.TraceState = traceOf(ctx)
+	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
 	resp, err := r.Open(f.ctx, c.cfg.HTTP, e.address)
 	if err != nil {
 		err = e.recordNoResponse(ctx, time.Since(f.openedAt), err)

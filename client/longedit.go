@@ -20,7 +20,7 @@ const (
 // spliceInParts sends an edit that is too large for one request in several parts. The end of the inserted text is sent
 // first, so that each part is inserted in front of the previous one. Once a part has been written, the failure of a
 // later part is ErrUnknown.
-func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []Option) (now Text, err error) {
+func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []Option) (edited Text, err error) {
 	read, err := s.Text(ctx, key)
 	if err != nil {
 		return read, err
@@ -31,17 +31,17 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	e.Seen = cmp.Or(e.Seen, read.Version)
 	var late error
 	for i, part := range splitEdit(key, e) {
-		now, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withIdempotencyKeySuffix(i)))
+		edited, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withIdempotencyKeySuffix(i)))
 		switch {
 		case errors.Is(err, ErrNotAcknowledged): // this part of the edit was committed, so continue
 			late = err
 		case err != nil && i > 0:
-			return now, &unknownOutcomeError{fmt.Errorf("a part of the edit is missing: %w", err)}
+			return edited, &unknownOutcomeError{fmt.Errorf("a part of the edit is missing: %w", err)}
 		case err != nil:
-			return now, err
+			return edited, err
 		}
 	}
-	return now, late
+	return edited, late
 }
 
 // withIdempotencyKeySuffix returns an option that appends the part number i to the idempotency key, if the edit has one.

@@ -25,7 +25,7 @@ type idempotentWrite struct {
 
 	// The cache's mutex guards the following fields.
 	activeCalls int           // the number of calls that hold or wait for the lock
-	idleElement *list.Element // the write's element in the cache's LRU list; nil while a call is active
+	lruElement  *list.Element // the write's element in the cache's LRU list; nil while a call is active
 }
 
 // destination is a region and the endpoint through which the client reaches it.
@@ -46,9 +46,9 @@ func (n *idempotentWriteCache) acquire(name string) *idempotentWrite {
 		}
 		n.writes[name] = w
 	}
-	if w.activeCalls++; w.idleElement != nil {
-		n.idleLRU.Remove(w.idleElement)
-		w.idleElement = nil
+	if w.activeCalls++; w.lruElement != nil {
+		n.idleLRU.Remove(w.lruElement)
+		w.lruElement = nil
 	}
 	return w
 }
@@ -66,7 +66,7 @@ func (n *idempotentWriteCache) release(name string) {
 		delete(n.writes, name)
 		return
 	}
-	w.idleElement = n.idleLRU.PushBack(name)
+	w.lruElement = n.idleLRU.PushBack(name)
 	if n.idleLRU.Len() > maxIdempotentWrites {
 		delete(n.writes, n.idleLRU.Remove(n.idleLRU.Front()).(string))
 	}

@@ -58,7 +58,7 @@ func routingKeyFromPath(path string) string {
 
 // endpointsInRegionOrAll returns the endpoints located in the region home, or all endpoints if none is known to be there.
 func endpointsInRegionOrAll(home string, endpoints []*endpoint) []*endpoint {
-	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.locationRegion() != home })
+	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.hostingRegion() != home })
 	if home == "" || len(there) == 0 {
 		return endpoints
 	}
@@ -69,9 +69,9 @@ func endpointsInRegionOrAll(home string, endpoints []*endpoint) []*endpoint {
 // unknown.
 func (c *Client) hasEndpointIn(region string) bool {
 	return slices.ContainsFunc(c.endpoints, func(e *endpoint) bool {
-		if e.locationRegion() == "" {
+		if e.hostingRegion() == "" {
 			c.probe(context.Background(), e)
 		}
-		return e.locationRegion() == region
+		return e.hostingRegion() == region
 	})
 }

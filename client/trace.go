@@ -16,7 +16,7 @@ func WithTrace(ctx context.Context, parent, state string) context.Context {
 	return context.WithValue(ctx, traceKey{}, headers)
 }
 
-func traceOf(ctx context.Context) (parent, state string) {
+func traceHeadersFromContext(ctx context.Context) (parent, state string) {
 	headers, _ := ctx.Value(traceKey{}).(traceparent.Headers)
 	return headers.Parent, headers.State
 }

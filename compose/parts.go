@@ -41,45 +41,45 @@ func (s *Stack) HasContainers(ctx context.Context) bool {
 }
 
 // Kill sends SIGKILL to the named container, which Docker does not restart. Killing a dead container is not an error.
-func (s *Stack) Kill(part string) error {
-	state, err := s.containerState(part)
+func (s *Stack) Kill(service string) error {
+	state, err := s.containerState(service)
 	if err != nil || !isAliveState(state) {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
-	_, err = s.runCompose(ctx, "kill", part)
+	_, err = s.runCompose(ctx, "kill", service)
 	return err
 }
 
 // Pause suspends the named container. Pausing a dead container is an error.
-func (s *Stack) Pause(ctx context.Context, part string) error {
-	if s.Paused(part) {
+func (s *Stack) Pause(ctx context.Context, service string) error {
+	if s.Paused(service) {
 		return nil
 	}
-	_, err := s.runCompose(ctx, "pause", part)
+	_, err := s.runCompose(ctx, "pause", service)
 	return err
 }
 
 // Start starts or resumes the named container with its existing data, and waits until it is healthy.
-func (s *Stack) Start(ctx context.Context, part string) error {
-	if s.Paused(part) {
-		if _, err := s.runCompose(ctx, "unpause", part); err != nil {
+func (s *Stack) Start(ctx context.Context, service string) error {
+	if s.Paused(service) {
+		if _, err := s.runCompose(ctx, "unpause", service); err != nil {
 			return err
 		}
 	}
-	if _, err := s.runCompose(ctx, "up", "--detach", "--no-deps", "--no-build", part); err != nil {
+	if _, err := s.runCompose(ctx, "up", "--detach", "--no-deps", "--no-build", service); err != nil {
 		return err
 	}
-	return s.waitHealthy(ctx, part)
+	return s.waitHealthy(ctx, service)
 }
 
 // waitHealthy waits until the container's health check succeeds. It runs the check itself, because Docker's cached
 // result can be minutes old.
-func (s *Stack) waitHealthy(ctx context.Context, part string) error {
+func (s *Stack) waitHealthy(ctx context.Context, service string) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
-	check, err := s.healthCheckArgs(ctx, part)
+	check, err := s.healthCheckArgs(ctx, service)
 	if err != nil {
 		return err
 	}
@@ -89,14 +89,14 @@ func (s *Stack) waitHealthy(ctx context.Context, part string) error {
 			return nil
 		}
 		if !poll.Sleep(ctx, time.Second/2) {
-			return fmt.Errorf("%s does not serve: %w", part, err)
+			return fmt.Errorf("%s does not serve: %w", service, err)
 		}
 	}
 }
 
 // healthCheckArgs returns the docker arguments that run the health check of the named container.
-func (s *Stack) healthCheckArgs(ctx context.Context, part string) ([]string, error) {
-	id, err := s.runCompose(ctx, "ps", "--all", "--quiet", part)
+func (s *Stack) healthCheckArgs(ctx context.Context, service string) ([]string, error) {
+	id, err := s.runCompose(ctx, "ps", "--all", "--quiet", service)
 	if err != nil {
 		return nil, err
 	}
@@ -106,20 +106,20 @@ func (s *Stack) healthCheckArgs(ctx context.Context, part string) ([]string, err
 	}
 	var words []string
 	if err := json.Unmarshal([]byte(test), &words); err != nil || len(words) < 2 || words[0] != "CMD" {
-		return nil, fmt.Errorf("the health check of %s is %s: want a command", part, test)
+		return nil, fmt.Errorf("the health check of %s is %s: want a command", service, test)
 	}
 	return append([]string{"exec", id}, words[1:]...), nil
 }
 
 // Alive reports whether the named container is running or paused. It returns false if Docker does not respond.
-func (s *Stack) Alive(part string) bool {
-	state, _ := s.containerState(part)
+func (s *Stack) Alive(service string) bool {
+	state, _ := s.containerState(service)
 	return isAliveState(state)
 }
 
 // Paused reports whether the named container is suspended.
-func (s *Stack) Paused(part string) bool {
-	state, _ := s.containerState(part)
+func (s *Stack) Paused(service string) bool {
+	state, _ := s.containerState(service)
 	return state == "paused"
 }
 
@@ -129,11 +129,11 @@ func isAliveState(state string) bool {
 
 // containerState returns Docker's state for the named container, such as "running", or "" if it does not exist. It
 // avoids docker compose, which is slower because it parses all files first.
-func (s *Stack) containerState(part string) (string, error) {
+func (s *Stack) containerState(service string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), dockerTimeout)
 	defer cancel()
 	return s.runDocker(ctx, "ps", "--all", "--format", "{{.State}}",
-		"--filter", "label=com.docker.compose.project="+composeProjectName, "--filter", "label=com.docker.compose.service="+part)
+		"--filter", "label=com.docker.compose.project="+composeProjectName, "--filter", "label=com.docker.compose.service="+service)
 }
 
 // Destroy kills a region and its Postgres, and deletes their containers and volumes.
@@ -142,8 +142,8 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 		return err
 	}
 	parts := []string{"region-" + region, "postgres-" + region}
-	for _, part := range parts {
-		if err := s.Kill(part); err != nil {
+	for _, service := range parts {
+		if err := s.Kill(service); err != nil {
 			return err
 		}
 	}

@@ -29,7 +29,7 @@ func (s *Stack) Pids() (map[string]int, error) {
 
 // parsePids parses one line per container, with service name, pid and container ID. A container that has just exited
 // has pid 0.
-func (s *Stack) parsePids(lines string, contains func(id string, pid int) bool) (map[string]int, error) {
+func (s *Stack) parsePids(lines string, hasPid func(id string, pid int) bool) (map[string]int, error) {
 	pids := map[string]int{}
 	for line := range strings.Lines(lines) {
 		var service, id string
@@ -37,7 +37,7 @@ func (s *Stack) parsePids(lines string, contains func(id string, pid int) bool) 
 		if _, err := fmt.Sscan(line, &service, &pid, &id); err != nil {
 			return nil, fmt.Errorf("the engine says %q of a container: %w", line, err)
 		}
-		if slices.Contains(s.ProcessNames(), service) && contains(id, pid) {
+		if slices.Contains(s.ProcessNames(), service) && hasPid(id, pid) {
 			pids[service] = pid
 		}
 	}

@@ -45,20 +45,20 @@ func (d Deletion) causallyFollows(e Deletion) bool {
 	return d.Saw(e.Meta)
 }
 
-// isUnstampedExpiry reports whether d is a TTL deletion without a timestamp. Such a deletion is ordered against other
+// isTTLDeletionWithoutStamp reports whether d is a TTL deletion without a timestamp. Such a deletion is ordered against other
 // deletions by its causal dependencies.
-func (d Deletion) isUnstampedExpiry() bool { return d.Expiry != 0 && d.Stamp == 0 }
+func (d Deletion) isTTLDeletionWithoutStamp() bool { return d.Expiry != 0 && d.Stamp == 0 }
 
 // compare orders two deletions of one record; the greater deletion wins. It returns 0 if both stand for the same
 // deletion, as when two regions expire the record independently.
 func (d Deletion) compare(e Deletion) int {
 	switch {
-	case !d.isUnstampedExpiry() && !e.isUnstampedExpiry():
+	case !d.isTTLDeletionWithoutStamp() && !e.isTTLDeletionWithoutStamp():
 		if order := cmp.Or(cmp.Compare(d.Stamp, e.Stamp), cmp.Compare(d.tieBreakRank(), e.tieBreakRank())); order != 0 || d.Expired {
 			return order
 		}
 		return d.Compare(e.Meta)
-	case !d.isUnstampedExpiry():
+	case !d.isTTLDeletionWithoutStamp():
 		return -e.compare(d)
 	case d.causallyFollows(e):
 		return 1

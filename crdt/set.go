@@ -20,25 +20,25 @@ type Dots []Dot
 
 // Add records the new addition d of a tag. It drops the earlier additions listed in replaces, which the writing region
 // had observed. It returns the remaining dots and the dropped dots. Add is idempotent.
-func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
-	left, replaced = ds.Remove(replaces)
-	if !left.contains(d) {
-		left = append(left, d)
+func (ds Dots) Add(d Dot, replaces []Dot) (remaining, replaced Dots) {
+	remaining, replaced = ds.Remove(replaces)
+	if !remaining.contains(d) {
+		remaining = append(remaining, d)
 	}
-	return left, replaced
+	return remaining, replaced
 }
 
 // Remove removes the dots in seen, which the writing region had observed. Concurrently added dots survive (add wins).
 // It returns the remaining dots and the removed dots.
-func (ds Dots) Remove(seen []Dot) (left, removed Dots) {
+func (ds Dots) Remove(seen []Dot) (remaining, removed Dots) {
 	for _, d := range ds {
 		if Dots(seen).contains(d) {
 			removed = append(removed, d)
 		} else {
-			left = append(left, d)
+			remaining = append(remaining, d)
 		}
 	}
-	return left, removed
+	return remaining, removed
 }
 
 func (ds Dots) contains(d Dot) bool { return slices.ContainsFunc(ds, d.Same) }

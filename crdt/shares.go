@@ -25,9 +25,9 @@ func (s Share) Equal(t Share) bool {
 	return s.PN == t.PN && s.Taken == t.Taken && s.Born == t.Born && maps.Equal(s.Ended, t.Ended)
 }
 
-// fullDeletionSeenBy reports whether the share was fully deleted causally before an event with the given log and
+// wasFullyDeletedBefore reports whether the share was fully deleted causally before an event with the given log and
 // dependencies.
-func (s Share) fullDeletionSeenBy(log Origin, deps Vector) bool {
+func (s Share) wasFullyDeletedBefore(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
 			return true
@@ -93,7 +93,7 @@ func (c Shares) Add(o Origin, by int64) (PN, bool) {
 // is the version vector that the writing region had applied.
 func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	s, known := c[write.Origin]
-	if !known || s.fullDeletionSeenBy(write.Origin, deps) {
+	if !known || s.wasFullyDeletedBefore(write.Origin, deps) {
 		s = Share{Born: write.Seq}
 	}
 	c[write.Origin] = s.join(Share{PN: pn})
@@ -101,8 +101,8 @@ func (c Shares) Put(write Meta, pn PN, deps Vector) {
 
 // Take applies a deletion to the counter by subtracting the totals that the deleting region had observed. It skips any
 // origin that has since restarted its totals from 0.
-func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
-	for o, pn := range seen {
+func (c Shares) Take(deletion Meta, deletedTotals Counter, deps Vector) {
+	for o, pn := range deletedTotals {
 		if s, known := c[o]; known && (o == deletion.Origin || deps[o] >= s.Born) {
 			c[o] = s.join(Share{PN: pn, Taken: pn, Ended: Vector{deletion.Origin: deletion.Seq}})
 		}
@@ -111,15 +111,15 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 
 // Collect drops the counter's fully deleted shares once every region has applied their deletion. stable is the version
 // vector that all regions have applied. Collect reports whether any fully deleted shares remain.
-func (c Shares) Collect(stable Vector) (remain bool) {
+func (c Shares) Collect(stable Vector) (tombstonesRemain bool) {
 	for o, s := range c {
-		if s.fullDeletionSeenBy(Origin{}, stable) {
+		if s.wasFullyDeletedBefore(Origin{}, stable) {
 			delete(c, o)
 		} else if s.Ended != nil {
-			remain = true
+			tombstonesRemain = true
 		}
 	}
-	return remain
+	return tombstonesRemain
 }
 
 // Value returns the counter's value: the sum of the undeleted parts of all shares.

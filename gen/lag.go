@@ -22,13 +22,13 @@ type LagReport struct {
 
 // LinkLag summarizes how far one region lagged in applying another region's replication log.
 type LinkLag struct {
-	OriginLog       string             `json:"origin"`
-	ReceivingRegion string             `json:"region"`
-	SampleCount     int                `json:"samples"`
-	FirstThirdMean  ReplicationBacklog `json:"first_third"` // mean backlog over the first third of the samples
-	LastThirdMean   ReplicationBacklog `json:"last_third"`
-	MaxBacklog      ReplicationBacklog `json:"most"` // maximum of each field over all samples
-	IsRising        bool               `json:"rising"`
+	OriginLog             string             `json:"origin"`
+	ReceivingRegion       string             `json:"region"`
+	SampleCount           int                `json:"samples"`
+	MeanInFirstThirdOfRun ReplicationBacklog `json:"first_third"` // mean backlog over the first third of the samples
+	MeanInLastThirdOfRun  ReplicationBacklog `json:"last_third"`
+	MaxBacklog            ReplicationBacklog `json:"most"` // maximum of each field over all samples
+	IsRising              bool               `json:"rising"`
 }
 
 // ReplicationBacklog measures the part of a replication log that a region has not applied yet.
@@ -100,11 +100,11 @@ func (s *lagSampler) buildReport() *LagReport {
 		if third == 0 {
 			continue
 		}
-		link := LinkLag{OriginLog: of[0], ReceivingRegion: of[1], SampleCount: len(samples), FirstThirdMean: meanBacklog(samples[:third]), LastThirdMean: meanBacklog(samples[len(samples)-third:])}
+		link := LinkLag{OriginLog: of[0], ReceivingRegion: of[1], SampleCount: len(samples), MeanInFirstThirdOfRun: meanBacklog(samples[:third]), MeanInLastThirdOfRun: meanBacklog(samples[len(samples)-third:])}
 		for _, b := range samples {
 			link.MaxBacklog = ReplicationBacklog{max(link.MaxBacklog.Entries, b.Entries), max(link.MaxBacklog.Writes, b.Writes), max(link.MaxBacklog.Seconds, b.Seconds)}
 		}
-		link.IsRising = link.LastThirdMean.Seconds-link.FirstThirdMean.Seconds > risingLagThresholdSeconds
+		link.IsRising = link.MeanInLastThirdOfRun.Seconds-link.MeanInFirstThirdOfRun.Seconds > risingLagThresholdSeconds
 		l.Links = append(l.Links, link)
 	}
 	slices.SortFunc(l.Links, func(a, b LinkLag) int {
@@ -132,7 +132,7 @@ func (l *LagReport) Print(out io.Writer) {
 		if link.IsRising {
 			verdict = "RISING"
 		}
-		t.AppendRow(table.Row{link.OriginLog + " → " + link.ReceivingRegion, link.SampleCount, link.FirstThirdMean, link.LastThirdMean, link.MaxBacklog, verdict})
+		t.AppendRow(table.Row{link.OriginLog + " → " + link.ReceivingRegion, link.SampleCount, link.MeanInFirstThirdOfRun, link.MeanInLastThirdOfRun, link.MaxBacklog, verdict})
 	}
 	fmt.Fprintln(out, t.Render())
 }

@@ -33,10 +33,10 @@ func TestSampler_DistinguishesRisingFromFlat(t *testing.T) {
 		t.Fatalf("got %+v, want two links", report.Links)
 	}
 	ap, eu := report.Links[0], report.Links[1]
-	if ap.IsRising || ap.LastThirdMean.Entries != 3 || ap.MaxBacklog.Writes != 90 {
+	if ap.IsRising || ap.MeanInLastThirdOfRun.Entries != 3 || ap.MaxBacklog.Writes != 90 {
 		t.Errorf("ap: got %+v, want a flat lag of 3 entries", ap)
 	}
-	if !eu.IsRising || eu.FirstThirdMean.Writes != 20 || eu.LastThirdMean.Writes != 80 || eu.MaxBacklog.Writes != 90 {
+	if !eu.IsRising || eu.MeanInFirstThirdOfRun.Writes != 20 || eu.MeanInLastThirdOfRun.Writes != 80 || eu.MaxBacklog.Writes != 90 {
 		t.Errorf("eu: got %+v, want it rising from 20 to 80 writes", eu)
 	}
 	var out strings.Builder

@@ -17,14 +17,14 @@ import (
 
 // Load is one run of the generator. It cannot be reused.
 type Load struct {
-	cfg        Config
-	workload   *workload.Workload
-	clients    []*client.Client // one client per target
-	picker     *targetPicker
-	sessions   []clientSession
-	lagSampler *lagSampler
-	recorder   *measure.Recorder // collects outcomes and latencies; set by Run
-	history    *history.Writer   // nil unless the run is recorded
+	cfg          Config
+	workload     *workload.Workload
+	clients      []*client.Client // one client per target
+	targetPicker *targetPicker
+	sessions     []clientSession
+	lagSampler   *lagSampler
+	recorder     *measure.Recorder // collects outcomes and latencies; set by Run
+	history      *history.Writer   // nil unless the run is recorded
 
 	firstSessionID int // offset of this load's session numbers in a history shared with other loads
 
@@ -40,7 +40,7 @@ func New(cfg Config) (*Load, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	l := &Load{cfg: cfg, picker: newTargetPicker(cfg), sessions: make([]clientSession, cfg.SessionsPerTarget*len(cfg.Targets))}
+	l := &Load{cfg: cfg, targetPicker: newTargetPicker(cfg), sessions: make([]clientSession, cfg.SessionsPerTarget*len(cfg.Targets))}
 	l.senders = newSenderPool(cfg.MaxInFlight, l.send)
 	l.bodyBufferPool.New = func() any { return new(bytes.Buffer) }
 	var err error
@@ -108,7 +108,7 @@ func (l *Load) startMonitoring(ctx context.Context, start time.Time) (stop func(
 // dispatch hands op to a sender, and blocks if all senders are busy.
 func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 	o := scheduledOp{op: op, scheduledAt: due}
-	o.sessionIndex, o.targetIndex = l.picker.pick(op.Index)
+	o.sessionIndex, o.targetIndex = l.targetPicker.pick(op.Index)
 	if l.senders.trySubmit(o) {
 		return
 	}
@@ -124,7 +124,7 @@ func (l *Load) send(o scheduledOp) {
 	if l.sendAndRecord(o) != measure.Unknown {
 		return
 	}
-	if again, is := o.op.RetryBatch(); is {
+	if again, is := o.op.CopyBatchForRetry(); is {
 		o.op, o.targetIndex = again, (o.targetIndex+1)%len(l.clients)
 		l.sendAndRecord(o)
 	}

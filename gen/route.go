@@ -23,18 +23,18 @@ func newTargetPicker(cfg Config) *targetPicker {
 
 // pick returns the index of the client session that sends operation i, and the index of the target that receives it.
 // Each session has a usual target; a random other one is chosen with Config.OtherTargetProbability.
-func (r *targetPicker) pick(i uint64) (session, place int) {
+func (r *targetPicker) pick(i uint64) (session, target int) {
 	home := i % r.targetCount
-	session, place = int(i%r.sessionCount), int(home)
+	session, target = int(i%r.sessionCount), int(home)
 	if r.otherTargetProbability == 0 {
-		return session, place
+		return session, target
 	}
 	r.source.Seed(^r.seed, i) // invert the seed to be independent of the workload's random numbers
 	for range 4 {
 		r.rand.Uint64() // discard PCG's first outputs, which are similar for similar seeds
 	}
 	if r.rand.Float64() < r.otherTargetProbability {
-		place = int((home + 1 + r.rand.Uint64N(r.targetCount-1)) % r.targetCount)
+		target = int((home + 1 + r.rand.Uint64N(r.targetCount-1)) % r.targetCount)
 	}
-	return session, place
+	return session, target
 }

@@ -33,8 +33,8 @@ import (
 // Experiments returns all experiments, in the order in which `exp all` runs them.
 func Experiments() experiment.Suite {
 	return experiment.Suite{
-		latency.Experiment(), alone.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.ReadYourWrites(), sessions.Causal(),
-		away.Failback(), away.Failover(), away.OwnerFailover(), members.Experiment(), away.DataLoss(), residency.Experiment(), records.Experiment(),
+		latency.Experiment(), alone.Experiment(), pairs.LWWExperiment(), pairs.CRDTExperiment(), pairs.PartitionExperiment(), sessions.ReadYourWritesExperiment(), sessions.CausalityExperiment(),
+		away.FailbackExperiment(), away.FailoverExperiment(), away.OwnerFailoverExperiment(), members.Experiment(), away.DataLossExperiment(), residency.Experiment(), records.Experiment(),
 		once.Experiment(), sale.Experiment(), erasure.Experiment(), watchers.Experiment(), lag.Experiment(), soak.Experiment(),
 		catchup.Experiment(), scale.Experiment(), pglogical.Experiment(),
 	}

@@ -36,26 +36,26 @@ func certCommand() *cli.Command {
 				Name: "show", Usage: "show each certificate: its holder, serial number, hosts, expiry and state",
 				Description: "A certificate is due 30 days before its chain expires, or for the last third of a shorter validity period.",
 				Flags:       []cli.Flag{program.JSONFlag()},
-				Action:      withCerts(showCerts),
+				Action:      actionWithCertDirectory(showCerts),
 			},
 			{
 				Name: "renew", Usage: "replace the certificates that are due, expired or lack their host, or those named", ArgsUsage: "[NAME]...",
 				Description: "NAME is a holder of `pangea cert show`, such as region-us. The new certificate has a new key, and keeps\n" +
 					"the hosts. The previous one is valid until it expires: if its key was lost, revoke it first.",
 				Flags:  []cli.Flag{validityDaysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
-				Action: withCerts(renewCerts),
+				Action: actionWithCertDirectory(renewCerts),
 			},
 			{
 				Name: "issue", Usage: "make a client certificate for a person or an application", ArgsUsage: "ROLE NAME",
 				Description: "ROLE is reader, writer or operator. The file has the key too, and is used in place of a token.",
 				Flags:       []cli.Flag{validityDaysFlag()},
-				Action:      withCerts(issueCert),
+				Action:      actionWithCertDirectory(issueCert),
 			},
 			{
 				Name: "revoke", Usage: "revoke a certificate", ArgsUsage: "NAME",
 				Description: "NAME is a holder of `pangea cert show`. Its serial number is added to the file revoked.\n" +
 					"To revoke a token, take it out of its file in tokens.",
-				Action: withCerts(revokeCert),
+				Action: actionWithCertDirectory(revokeCert),
 			},
 		},
 	})
@@ -64,7 +64,7 @@ func certCommand() *cli.Command {
 		if c.Args().Present() {
 			return unknown(ctx, c)
 		}
-		return withCerts(createMissingCerts)(ctx, c)
+		return actionWithCertDirectory(createMissingCerts)(ctx, c)
 	}
 	return command
 }
@@ -80,10 +80,10 @@ func validityDaysFlag() cli.Flag {
 
 const day = 24 * time.Hour
 
-func requestedValidity(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
+func certValidityFromFlag(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
 
-// withCerts returns a CLI action that opens the certificate directory named in topology.yaml and calls do.
-func withCerts(do func(*cli.Command, *topology.Topology, cert.Directory) error) cli.ActionFunc {
+// actionWithCertDirectory returns a CLI action that opens the certificate directory named in topology.yaml and calls do.
+func actionWithCertDirectory(do func(*cli.Command, *topology.Topology, cert.Directory) error) cli.ActionFunc {
 	return WithStack(func(_ context.Context, c *cli.Command, s *stack.Stack) error {
 		d, err := cert.Open(s.Topology())
 		if err != nil {
@@ -126,7 +126,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	}
 	out := c.Root().Writer
 	for _, former := range chosen {
-		next, err := d.Renew(former, c.StringSlice("host"), requestedValidity(c))
+		next, err := d.Renew(former, c.StringSlice("host"), certValidityFromFlag(c))
 		if err != nil {
 			return err
 		}
@@ -168,7 +168,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 	if c.NArg() != 2 {
 		return errors.New("name a role and a person: pangea cert issue writer ada")
 	}
-	made, err := d.Issue(c.Args().Get(0), c.Args().Get(1), requestedValidity(c))
+	made, err := d.Issue(c.Args().Get(0), c.Args().Get(1), certValidityFromFlag(c))
 	if err != nil {
 		return err
 	}

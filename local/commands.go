@@ -45,8 +45,8 @@ func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.A
 
 // localOnlyError returns the error for a command that needs a local stack but was run against a remote deployment. The
 // argument says what the user should do instead.
-func localOnlyError(instead string) error {
-	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + instead)
+func localOnlyError(advice string) error {
+	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + advice)
 }
 
 // WithInitializedStack is like WithStack, but first writes topology.yaml if it is missing, and applies --ports to it.

@@ -57,9 +57,9 @@ func runErase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		fmt.Fprintln(program.ProgressWriter(c), "the list is empty: nothing was ordered")
 	}
 	if c.Bool("dry-run") {
-		return previewErasures(ctx, c, s.Topology(), splitIntoRequests(all, s.Topology().Pins))
+		return previewErasures(ctx, c, s.Topology(), splitIntoErasureRequests(all, s.Topology().Pins))
 	}
-	ordered, err := submitErasures(ctx, program.ProgressWriter(c), s.Topology(), splitIntoRequests(all, s.Topology().Pins))
+	ordered, err := submitErasures(ctx, program.ProgressWriter(c), s.Topology(), splitIntoErasureRequests(all, s.Topology().Pins))
 	switch {
 	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // only a warning, because --wait goes on to wait for all regions
 		fmt.Fprintln(program.ProgressWriter(c), err)
@@ -70,10 +70,10 @@ func runErase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // newRegionClient returns a client that contacts only the named region, or any region if the name is empty.
-func newRegionClient(topo *topology.Topology, home string) (*client.Client, error) {
+func newRegionClient(topo *topology.Topology, regionName string) (*client.Client, error) {
 	cfg := client.Config{HTTP: trust.NewUnproxiedClient(topo)}
 	for _, r := range topo.Regions {
-		if home == "" || r.Name == home {
+		if regionName == "" || r.Name == regionName {
 			cfg.Addresses = append(cfg.Addresses, "http://"+r.HTTP)
 		}
 	}
@@ -114,16 +114,16 @@ func previewErasures(ctx context.Context, c *cli.Command, topo *topology.Topolog
 		if err != nil {
 			return fmt.Errorf("the dry run has failed, and nothing was erased: %w", err)
 		}
-		printMatchCounts(program.ProgressWriter(c), o.String()+" would match", region.MatchCounts(found[i]))
+		printMatchCounts(program.ProgressWriter(c), o.String()+" would match", region.ErasureMatchCounts(found[i]))
 	}
 	return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
 }
 
-func printMatchCounts(out io.Writer, lead string, m region.MatchCounts) {
+func printMatchCounts(out io.Writer, linePrefix string, m region.ErasureMatchCounts) {
 	if m.More {
-		lead += " at least"
+		linePrefix += " at least"
 	}
-	fmt.Fprintln(out, lead, pluralize(m.Records, "record", "records"), "and", pluralize(m.Handles, "handle", "handles"))
+	fmt.Fprintln(out, linePrefix, pluralize(m.Records, "record", "records"), "and", pluralize(m.Handles, "handle", "handles"))
 	if warning := m.Warning(); warning != "" {
 		fmt.Fprintln(out, "warning:", warning)
 	}
@@ -140,7 +140,7 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	for i, id := range ids {
 		show := func(e client.Erasure) {
 			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
-				printMatchCounts(program.ProgressWriter(c), "erasure "+id+" matched", region.MatchCounts(*e.Matched))
+				printMatchCounts(program.ProgressWriter(c), "erasure "+id+" matched", region.ErasureMatchCounts(*e.Matched))
 			}
 			if line := describeErasure(e); line != describeErasure(found[i]) {
 				fmt.Fprintln(program.ProgressWriter(c), line)

@@ -65,7 +65,7 @@ func countAll(t *testing.T, base string, keys []string) string {
 	for deadline := time.Now().Add(20 * time.Second); len(values) < len(keys); time.Sleep(50 * time.Millisecond) {
 		r := request.Read("counter", keys[len(values)])
 		r.Method, r.Path = "POST", r.Path+"/incr"
-		if a, err := request.Do(t.Context(), request.DirectClient(), base, r); err == nil {
+		if a, err := request.Do(t.Context(), request.NewClientWithoutProxy(), base, r); err == nil {
 			values = append(values, string(a.Value))
 		} else if time.Now().After(deadline) {
 			t.Fatal(err)

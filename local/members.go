@@ -41,7 +41,7 @@ func wipeRegionAndStart(ctx context.Context, c *cli.Command, s *stack.Stack) err
 }
 
 func removeRegion(ctx context.Context, c *cli.Command) error {
-	s, name, err := openWithRegionArg(c)
+	s, name, err := openStackAndParseRegion(c)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func removeRegion(ctx context.Context, c *cli.Command) error {
 // replaceRegion deletes a region's data and restarts it. A running region is decommissioned first, so that no write is
 // lost.
 func replaceRegion(ctx context.Context, c *cli.Command) error {
-	s, name, err := openWithRegionArg(c)
+	s, name, err := openStackAndParseRegion(c)
 	if err != nil {
 		return err
 	}
@@ -109,8 +109,8 @@ func openLocalStack(c *cli.Command) (*stack.Stack, error) {
 	return s, err
 }
 
-// openWithRegionArg opens the local stack and returns the command's only argument, which must name an existing region.
-func openWithRegionArg(c *cli.Command) (s *stack.Stack, name string, err error) {
+// openStackAndParseRegion opens the local stack and returns the command's only argument, which must name an existing region.
+func openStackAndParseRegion(c *cli.Command) (s *stack.Stack, name string, err error) {
 	if s, err = openLocalStack(c); err != nil {
 		return nil, "", err
 	}

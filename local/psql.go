@@ -71,7 +71,7 @@ func runPsql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	r, _ := s.Topology().Region(region)
 	switch {
-	case s.IsDeployedRemotely() && s.DatabaseOnRemoteLoopback(region):
+	case s.IsDeployedRemotely() && s.DatabaseIsLocalToRemoteHost(region):
 		return nil, localOnlyError("open the database of " + region + " on its own machine, such as by `sudo -iu postgres psql pangea`")
 	case r.HasExternalDatabase():
 		return os.Environ(), nil

@@ -38,30 +38,30 @@ func statusCommand() *cli.Command {
 
 // showStatus prints the state of all processes, and returns an error unless each is in one of the accepted states.
 func showStatus(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
-	var parts []stack.ProcessStatus
+	var processes []stack.ProcessStatus
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
-		parts, err = s.Status(ctx)
-		return countInStates(parts, accepted...) == len(parts) || !time.Now().Before(until), err
+		processes, err = s.Status(ctx)
+		return countProcessesInStates(processes, accepted...) == len(processes) || !time.Now().Before(until), err
 	})
-	if parts == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
+	if processes == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
 		return err
 	}
-	err = program.PrintResult(c, parts, func(out io.Writer) { printStatusTable(out, parts) })
-	ready, degraded := countInStates(parts, stack.StateReady), countInStates(parts, stack.StateDegraded)
+	err = program.PrintResult(c, processes, func(out io.Writer) { printStatusTable(out, processes) })
+	ready, degraded := countProcessesInStates(processes, stack.StateReady), countProcessesInStates(processes, stack.StateDegraded)
 	switch {
-	case err != nil || countInStates(parts, accepted...) == len(parts):
+	case err != nil || countProcessesInStates(processes, accepted...) == len(processes):
 		return err
-	case ready+degraded == len(parts):
+	case ready+degraded == len(processes):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
-	case strings.HasPrefix(parts[0].LogLocation, "journalctl"):
-		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(parts))
+	case strings.HasPrefix(processes[0].LogLocation, "journalctl"):
+		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(processes))
 	}
-	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(parts))
+	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(processes))
 }
 
-func countInStates(parts []stack.ProcessStatus, states ...stack.State) (n int) {
-	for _, p := range parts {
+func countProcessesInStates(processes []stack.ProcessStatus, states ...stack.State) (n int) {
+	for _, p := range processes {
 		if slices.Contains(states, p.State) {
 			n++
 		}
@@ -69,10 +69,10 @@ func countInStates(parts []stack.ProcessStatus, states ...stack.State) (n int) {
 	return n
 }
 
-func printStatusTable(out io.Writer, parts []stack.ProcessStatus) {
+func printStatusTable(out io.Writer, processes []stack.ProcessStatus) {
 	t := newTable(out, "part", "address", "pid", "state", "why")
 	t.SetColumnConfigs([]table.ColumnConfig{{Name: "why", WidthMax: 60, WidthMaxEnforcer: text.WrapSoft}})
-	for _, p := range parts {
+	for _, p := range processes {
 		pid := ""
 		if p.Pid != 0 {
 			pid = fmt.Sprint(p.Pid)
@@ -80,15 +80,15 @@ func printStatusTable(out io.Writer, parts []stack.ProcessStatus) {
 		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, replaceControlChars(p.StateReason)})
 	}
 	t.Render()
-	printRemedies(out, parts)
+	printRemedies(out, processes)
 }
 
 // printRemedies prints the suggested fix for each reported problem. Identical fixes are printed once, with the names of
 // all affected processes.
-func printRemedies(out io.Writer, parts []stack.ProcessStatus) {
+func printRemedies(out io.Writer, processes []stack.ProcessStatus) {
 	var remedies []string
 	needs := map[string][]string{}
-	for _, p := range parts {
+	for _, p := range processes {
 		for _, problem := range p.Problems {
 			if needs[problem.Remedy] == nil {
 				remedies = append(remedies, problem.Remedy)

@@ -60,7 +60,7 @@ func stockCommand() *cli.Command {
 func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	key := c.Args().First()
 	n, err := strconv.ParseInt(c.Args().Get(1), 10, 64)
-	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxUnitsPerWrite {
+	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxStockUnitsPerWrite {
 		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
 	shop := newStockClient(s.Topology(), program.ProgressWriter(c))
@@ -104,11 +104,11 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // stockWriteError wraps err with a message that says whether the write certainly failed or may have taken effect.
-func stockWriteError(err error, what string) error {
+func stockWriteError(err error, pastTenseVerb string) error {
 	p, responded := errors.AsType[*request.Problem](err)
 	refused := responded && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
 	if dial, ok := errors.AsType[*net.OpError](err); refused || ok && dial.Op == "dial" {
-		return fmt.Errorf("nothing was %s: %w", what, err)
+		return fmt.Errorf("nothing was %s: %w", pastTenseVerb, err)
 	}
-	return fmt.Errorf("the units may have been %s, see `pangea stock`: %w", what, err)
+	return fmt.Errorf("the units may have been %s, see `pangea stock`: %w", pastTenseVerb, err)
 }

@@ -45,8 +45,8 @@ type stockRow struct {
 	ReportingRegion       string           `json:"region"`
 }
 
-func newStockClient(topo *topology.Topology, notes io.Writer) *stockClient {
-	return &stockClient{topo: topo, client: trust.NewUnproxiedClient(topo), warnings: notes, failedRegions: map[string]bool{}}
+func newStockClient(topo *topology.Topology, warnings io.Writer) *stockClient {
+	return &stockClient{topo: topo, client: trust.NewUnproxiedClient(topo), warnings: warnings, failedRegions: map[string]bool{}}
 }
 
 // regionsForKey returns the regions that may receive requests for key, sorted by name. A key pinned to one region may
@@ -149,7 +149,7 @@ func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error)
 func printStockTable(w io.Writer, rows []stockRow) {
 	t := newTable(w, "key", "left", "on sale", "frozen", "as known to")
 	for _, r := range rows {
-		t.AppendRow(table.Row{r.Key, r.RemainingUnits, formatByRegion(r.SellableUnitsByRegion), formatByRegion(r.FrozenUnitsByRegion), r.ReportingRegion})
+		t.AppendRow(table.Row{r.Key, r.RemainingUnits, formatUnitsByRegion(r.SellableUnitsByRegion), formatUnitsByRegion(r.FrozenUnitsByRegion), r.ReportingRegion})
 	}
 	t.Render()
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.FrozenUnits > 0 }) {
@@ -157,11 +157,11 @@ func printStockTable(w io.Writer, rows []stockRow) {
 	}
 }
 
-// formatByRegion formats unit counts per region, as in "eu 2, us 3".
-func formatByRegion(units map[string]int64) string {
-	var parts []string
+// formatUnitsByRegion formats unit counts per region, as in "eu 2, us 3".
+func formatUnitsByRegion(units map[string]int64) string {
+	var processes []string
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		parts = append(parts, fmt.Sprint(name, " ", units[name]))
+		processes = append(processes, fmt.Sprint(name, " ", units[name]))
 	}
-	return cmp.Or(strings.Join(parts, ", "), "-")
+	return cmp.Or(strings.Join(processes, ", "), "-")
 }

@@ -61,7 +61,7 @@ func parseErasurePatterns(c *cli.Command) ([]string, error) {
 
 // suspiciousErasureLineRegexp matches likely mistakes in a list of keys to erase, such as comments. The name of the
 // matching group appears in the error message.
-const likelyInputMistakeRegexp = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
+const suspiciousErasureLineRegexp = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
 	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
 	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
@@ -69,9 +69,9 @@ const likelyInputMistakeRegexp = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_
 
 // readErasurePatterns reads the prefixes and keys to erase, one per line. A mistyped line would silently erase nothing,
 // so surrounding white space is an error. Unless literal is true, so are quotes and other likely mistakes.
-func readErasurePatterns(list io.Reader, literal bool) (terms []string, err error) {
+func readErasurePatterns(list io.Reader, literal bool) (patterns []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
-	mistake := regexp.MustCompile(likelyInputMistakeRegexp)
+	mistake := regexp.MustCompile(suspiciousErasureLineRegexp)
 	for ; lines.Scan(); n++ {
 		line := strings.TrimPrefix(lines.Text(), "\ufeff") // concatenated files may each begin with a byte order mark
 		switch trimmed := strings.TrimSpace(line); {
@@ -79,7 +79,7 @@ func readErasurePatterns(list io.Reader, literal bool) (terms []string, err erro
 			continue
 		case trimmed != line:
 			return nil, fmt.Errorf("line %d: %.300q has white space at an end: remove it, or give the key as an argument", n, line)
-		case len(terms) == maxErasurePatterns:
+		case len(patterns) == maxErasurePatterns:
 			return nil, fmt.Errorf("it has over %d prefixes and keys: divide it", maxErasurePatterns)
 		}
 		if err := checkErasurePattern(line); err != nil {
@@ -89,19 +89,19 @@ func readErasurePatterns(list io.Reader, literal bool) (terms []string, err erro
 			what := strings.ReplaceAll(mistake.SubexpNames()[1+slices.Index(groups[1:], groups[0])], "_", " ")
 			return nil, fmt.Errorf("line %d: %q seems to have %s: write only a prefix or key, such as person/42/, or add --literal if this is one", n, line, what)
 		}
-		terms = append(terms, line)
+		patterns = append(patterns, line)
 	}
 	if err := lines.Err(); err != nil {
 		return nil, fmt.Errorf("line %d: %w", n, err)
 	}
-	return terms, nil
+	return patterns, nil
 }
 
-func checkErasurePattern(term string) error {
+func checkErasurePattern(pattern string) error {
 	switch {
-	case term == "" || len(term) > maxErasurePatternBytes || !utf8.ValidString(term) || strings.ContainsFunc(term, unicode.IsControl):
-		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", term, maxErasurePatternBytes)
-	case term == "/":
+	case pattern == "" || len(pattern) > maxErasurePatternBytes || !utf8.ValidString(pattern) || strings.ContainsFunc(pattern, unicode.IsControl):
+		return fmt.Errorf("%.300q is no prefix or key: they have 1 to %d bytes of UTF-8 without control characters", pattern, maxErasurePatternBytes)
+	case pattern == "/":
 		return errors.New("/ alone is no prefix: name one such as person/42/")
 	}
 	return nil
@@ -114,33 +114,33 @@ type erasureRequest struct {
 	pinnedRegion string
 }
 
-// splitIntoRequests groups prefixes and keys by the region they are pinned to, and packs each group into as few
+// splitIntoErasureRequests groups prefixes and keys by the region they are pinned to, and packs each group into as few
 // requests as the size limits allow.
-func splitIntoRequests(terms []string, pins region.Pins) (all []erasureRequest) {
+func splitIntoErasureRequests(patterns []string, pins region.Pins) (all []erasureRequest) {
 	byHome := map[string][]string{}
-	for _, term := range slices.Compact(slices.Sorted(slices.Values(terms))) {
-		_, home := pins.Find(term)
-		byHome[home] = append(byHome[home], term)
+	for _, pattern := range slices.Compact(slices.Sorted(slices.Values(patterns))) {
+		_, home := pins.Find(pattern)
+		byHome[home] = append(byHome[home], pattern)
 	}
 	for _, home := range slices.Sorted(maps.Keys(byHome)) {
 		count, size := 0, 0
-		for i, term := range byHome[home] {
-			quoted, _ := json.Marshal(term) // encoding a string cannot fail
-			if i == 0 || count == region.MaxSubjectPatterns || size+len(quoted) > maxErasureRequestBytes {
+		for i, pattern := range byHome[home] {
+			quoted, _ := json.Marshal(pattern) // encoding a string cannot fail
+			if i == 0 || count == region.MaxPatternsPerErasure || size+len(quoted) > maxErasureRequestBytes {
 				all, count, size = append(all, erasureRequest{pinnedRegion: home}), 0, 0
 			}
-			all[len(all)-1].addKeyOrPrefix(term)
+			all[len(all)-1].addKeyOrPrefix(pattern)
 			count, size = count+1, size+len(quoted)+len(",")
 		}
 	}
 	return all
 }
 
-func (o *erasureRequest) addKeyOrPrefix(term string) {
-	if region.IsErasurePrefix(term) {
-		o.Prefixes = append(o.Prefixes, term)
+func (o *erasureRequest) addKeyOrPrefix(pattern string) {
+	if region.IsErasurePrefix(pattern) {
+		o.Prefixes = append(o.Prefixes, pattern)
 	} else {
-		o.Keys = append(o.Keys, term)
+		o.Keys = append(o.Keys, pattern)
 	}
 }
 

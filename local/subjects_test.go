@@ -63,7 +63,7 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 		terms = append(terms, fmt.Sprintf("person/%d/", i), fmt.Sprintf("eu/%s%d", strings.Repeat("<", 240), i))
 	}
 	var sent []string
-	for _, o := range splitIntoRequests(append(terms, terms[:10]...), pins) {
+	for _, o := range splitIntoErasureRequests(append(terms, terms[:10]...), pins) {
 		body := request.Erase(o.Prefixes, o.Keys).Body
 		subject, ok := api.ParseErasureSubject(body)
 		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {

@@ -33,7 +33,7 @@ func LocalStackCommands() []*cli.Command {
 				&cli.BoolFlag{Name: "secure", Usage: "use TLS and tokens, from now on"},
 				program.JSONFlag(),
 			},
-			Action: WithInitializedStack(runUpWithFlags),
+			Action: WithInitializedStack(applySecureFlagAndRunUp),
 		},
 		demoCommand(),
 		{Name: "down", Usage: "stop everything in order; data and logs are kept", Action: WithStack(runDown)},
@@ -43,8 +43,8 @@ func LocalStackCommands() []*cli.Command {
 	}
 }
 
-// runUpWithFlags enables TLS if --secure is set, and then starts the stack.
-func runUpWithFlags(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+// applySecureFlagAndRunUp enables TLS if --secure is set, and then starts the stack.
+func applySecureFlagAndRunUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !c.Bool("secure") {
 		return runUp(ctx, c, s)
 	}
@@ -117,13 +117,13 @@ func runDown(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // stopStack shows a progress bar while it calls the given shutdown function, which is Stack.Down or Stack.Clean.
-func stopStack(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.ProgressFunc) error) error {
+func stopStack(ctx context.Context, c *cli.Command, s *stack.Stack, shutdown func(context.Context, stack.ProgressFunc) error) error {
 	if s.IsDeployedRemotely() {
 		return localOnlyError("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
 	}
 	p := progress.StartServiceBar(c.Root().Writer, len(s.ProcessNames()), stack.ProgressStopping, stack.ProgressStopped)
 	defer p.End()
-	return end(ctx, p.Report)
+	return shutdown(ctx, p.Report)
 }
 
 func runClean(ctx context.Context, c *cli.Command, s *stack.Stack) error {

@@ -29,10 +29,10 @@ func TestAck_RespondsOnceStored(t *testing.T) {
 func TestAck_CutLinkIsNotAcknowledged(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	w.Cut(t, "us", "ap", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Blackhole)
 	w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=10")
 	notAcknowledged(t, w, "all", "/counter/a/incr", "")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	notAcknowledged(t, w, "peer", "/counter/a/incr", "")
 	w.OK(t, "us", "POST", "/tags/a/add", `{"tag":"t"}`)
 	w.OK(t, "us", "POST", "/tags/a/remove", `{"tag":"t"}`)

@@ -82,8 +82,8 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			w.OK(t, "us", "PATCH", "/prefs/p", `{"f":1,"g":1}`)
 			w.OK(t, "eu", "POST", "/counter/a/incr", "")
 			w.WaitConverged(t)
-			w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-			w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
+			w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+			w.CutLink(t, "eu", "ap", links.BothWays, links.Refuse)
 			w.OK(t, "eu", "PATCH", "/prefs/p", `{"f":2}`)
 			w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
@@ -125,14 +125,14 @@ func TestRestore_APeerThatIsStillStoringAcknowledgesLater(t *testing.T) {
 	w.WaitConverged(t)
 
 	release := stall(t, w, "eu", "us")
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/counter/old/incr", `{"by":7}`)
 	waitStalled(t, w, "eu")
 	w.Stop(t, "us")
 	restoreFiles(t, w, "us", true)
 	w.Heal(t, "us", "ap")
 	w.Start(t, "us")
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	if a := w.Do(t, "us", "POST", "/counter/new/incr", "", "X-Ack", "peer", "Prefer", "wait=1"); a.Status != 504 {
 		t.Errorf("no peer can have stored it, and the response is %d %s", a.Status, a.Body)
 	}
@@ -166,7 +166,7 @@ func TestEpoch_ANameThatPeersKnowIsNotReused(t *testing.T) {
 			}
 			return ""
 		})
-		w.Cut(t, "us", name, links.BothWays, links.Refuse)
+		w.CutLink(t, "us", name, links.BothWays, links.Refuse)
 	}
 	w.OK(t, "us", "POST", "/counter/x/incr", "")
 	w.Destroy(t, "us")

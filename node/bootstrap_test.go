@@ -92,7 +92,7 @@ func incrementing(t *testing.T, w *regiontest.World, b *clientLedger, name strin
 func servesNothingStale(t *testing.T, w *regiontest.World, name, path, field, want string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		a, err := w.Try(t, name, "GET", path, "")
+		a, err := w.TryRequest(t, name, "GET", path, "")
 		switch {
 		case err != nil:
 			return err.Error()
@@ -181,8 +181,8 @@ func TestBootstrap_ADeregisteredPeerJoins(t *testing.T) {
 // estrange cuts eu off, with writes on both sides, until neither keeps logs for the other.
 func estrange(t *testing.T, w *regiontest.World, b *clientLedger) {
 	t.Helper()
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "eu", links.BothWays, links.Refuse)
 	for range 2 {
 		for _, name := range w.RegionNames() {
 			fill(t, w, b, name)
@@ -210,7 +210,7 @@ func readyRegions(t *testing.T, w *regiontest.World) (ready []string) {
 func servedBySomebody(t *testing.T, w *regiontest.World) func(context.Context) {
 	serves := func() bool {
 		for _, name := range w.RegionNames() {
-			if a, err := w.Try(t, name, "GET", "/counter/us", ""); err == nil && a.Status == 200 {
+			if a, err := w.TryRequest(t, name, "GET", "/counter/us", ""); err == nil && a.Status == 200 {
 				return true
 			}
 		}
@@ -269,7 +269,7 @@ func TestBootstrap_StartsOverWithoutHarm(t *testing.T) {
 	}
 	release = seedHalf(t, w, "eu")
 	donor := w.Status(t, "eu").Bootstrap.Donor
-	w.Cut(t, donor, "eu", links.BothWays, links.Refuse) // and so what is under way
+	w.CutLink(t, donor, "eu", links.BothWays, links.Refuse) // and so what is under way
 	w.Stop(t, donor)
 	release()
 	w.WaitReady(t, "eu")
@@ -301,13 +301,13 @@ func TestBootstrap_IsNeededByTheNextProcessToo(t *testing.T) {
 	w.WaitConverged(t)
 	w.Destroy(t, "eu")
 	release := seedHalf(t, w, "eu")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Stop(t, "eu")
 	release()
 	w.StartWithoutWaiting(t, "eu")
 	alone := time.Now().Add(position.ReportTimeout + 3*time.Second) // by then it waits for nobody
 	for time.Now().Before(alone) {
-		if a, err := w.Try(t, "eu", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
+		if a, err := w.TryRequest(t, "eu", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
 			t.Fatalf("eu serves %d %s", a.Status, a.Body)
 		}
 		time.Sleep(50 * time.Millisecond)

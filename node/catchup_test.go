@@ -28,7 +28,7 @@ const (
 // meanwhile, and it says how long it will take.
 func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	begin := time.Now()
 	writeBacklog(t, w, "us")
 	wrote := time.Since(begin)
@@ -79,7 +79,7 @@ func timeWrites(t *testing.T, w *regiontest.World, name string) *timing {
 	client := func(ctx context.Context) {
 		every(ctx, 20*time.Millisecond, func() {
 			start := time.Now()
-			a, err := w.Try(t, name, "POST", "/counter/local/incr", "")
+			a, err := w.TryRequest(t, name, "POST", "/counter/local/incr", "")
 			if err != nil || a.Status != 200 {
 				t.Errorf("a write at %s: %d %s %v", name, a.Status, a.Body, err)
 			}
@@ -119,7 +119,7 @@ func watchLag(t *testing.T, w *regiontest.World, name, log string) []sample {
 		if lag.Writes == backlogEvents {
 			course = course[:0]
 		}
-		course = append(course, sample{time.Now(), lag.Writes, lag.SecondsLeft})
+		course = append(course, sample{time.Now(), lag.Writes, lag.SecondsToCatchUp})
 		if lag.Writes > 0 {
 			return fmt.Sprintf("%d events are missing", lag.Writes)
 		}

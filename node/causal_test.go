@@ -29,7 +29,7 @@ func TestCausal_PairIsSeenInvertedWithoutTheWait(t *testing.T) {
 		world.Guards.CausalWait = new(false)
 		c.Topology = &world
 	}})
-	if off := w.Status(t, "ap").GuardsOff; !slices.Equal(off, []string{"causal_wait"}) {
+	if off := w.Status(t, "ap").DisabledGuards; !slices.Equal(off, []string{"causal_wait"}) {
 		t.Errorf("/status says that %v is off", off)
 	}
 	if n := inversions(t, w, 1500*time.Millisecond, 20, 1); n == 0 {

@@ -40,7 +40,7 @@ func TestClock_ThatWasAheadHasNoLastingEffect(t *testing.T) {
 	w.WaitConverged(t)
 	step(0)
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for _, name := range []string{"us", "eu"} {
 		w.OK(t, name, "PUT", "/profile/p", fmt.Sprintf("%q", name))
 		w.OK(t, name, "PATCH", "/prefs/p", fmt.Sprintf(`{"f":%q}`, name))

@@ -62,7 +62,7 @@ func TestCluster_LosesServersAndNothingElse(t *testing.T) {
 func TestCluster_ACutLinkIsNotBypassed(t *testing.T) {
 	t.Parallel()
 	c := newClusterWorld(t)
-	c.w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	c.w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	before := c.w.OK(t, "eu", "GET", "/counter/cut", "").Field("value")
 	c.ledger.send(t, c.w, "us", incr("cut"))
 	regiontest.Consistently(t, 3*time.Second, func() string { return shows(t, c.w, "eu", "/counter/cut", "value", before) })

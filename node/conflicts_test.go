@@ -16,7 +16,7 @@ import (
 func TestConflicts_ArePagedAndRestored(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	const races, lost = 5, `"<us>"`
 	for n := range races {
 		path := fmt.Sprintf("/profile/%d", n)

@@ -97,7 +97,7 @@ func (f *faults) next(t *testing.T) {
 	a, b := names[0], names[1]
 	switch f.chance.IntN(7) {
 	case 0, 1:
-		f.world.Cut(t, a, b, f.direction(), f.mode())
+		f.world.CutLink(t, a, b, f.direction(), f.mode())
 	case 2:
 		f.world.Heal(t, a, b)
 	case 3:

@@ -34,8 +34,8 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 	stop := background(t, clients...)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, w, 100) })
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-	w.Cut(t, "eu", "ap", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "eu", "ap", links.BothWays, links.Blackhole)
 	end := time.Now().Add(cutTime)
 	regiontest.Eventually(t, 2*cutTime, func() string {
 		if left := time.Until(end); left > 0 {

@@ -133,7 +133,7 @@ func TestDeletion_AgainstWritesAcrossACut(t *testing.T) {
 		carts[i].write(1)
 	}
 	w.WaitConverged(t)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for i := range raced {
 		raced[i].delete()
 		logins[i].delete()

@@ -32,7 +32,7 @@ func TestDrain_WhileARegionIsAdded(t *testing.T) {
 	t.Parallel()
 	own := files{}
 	w := regiontest.New(t, regiontest.Options{ManualStart: true, AdjustConfig: own.change})
-	own["eu"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
+	own["eu"] = regiontest.TopologyWithoutRegion(t, w.Topology, "ap", "eu")
 	w.StartAll(t)
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)

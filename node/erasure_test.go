@@ -66,7 +66,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{AdjustConfig: hasty})
 	cutOff := func(name string) {
 		for _, other := range []string{"us", "eu"} {
-			w.Cut(t, name, other, links.BothWays, links.Refuse)
+			w.CutLink(t, name, other, links.BothWays, links.Refuse)
 		}
 	}
 	claimOrRelease := func(name, method, handle, claimant string, header ...string) {

@@ -210,7 +210,7 @@ func extendAcrossACut(t *testing.T, w *regiontest.World, ttl time.Duration, late
 		r.write(1, "X-Expires", end.Format(time.RFC3339Nano))
 	}
 	w.WaitConverged(t)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for _, r := range records {
 		r.at("eu").write(2, "X-Expires", later)
 	}

@@ -119,8 +119,8 @@ func endWithNewPins(t *testing.T, w *regiontest.World) {
 func resumeAfterALoss(t *testing.T, w *regiontest.World) {
 	w.WaitConverged(t)
 	live := watch(t, w.URL("ap", "/changes?prefix=lost")).want("start")
-	w.Cut(t, "ap", "us", links.BothWays, links.Refuse)
-	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "us", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "ap", "PUT", "/profile/lost", "1")
 	seen := live.want("profile lost").id
 	w.Destroy(t, "ap")
@@ -209,7 +209,7 @@ func refuseBadWatches(t *testing.T, w *regiontest.World) {
 
 func reportsRelayed(t *testing.T, w *regiontest.World) {
 	live := watch(t, w.URL("ap", "/changes?prefix=relayed")).want("start")
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	defer w.HealAll(t)
 	w.OK(t, "us", "POST", "/counter/relayed/incr", "")
 	live.want("counter relayed")

@@ -45,8 +45,8 @@ func TestFresh_RegionWithoutPeersServesIsolated(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	w.Stop(t, "eu")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-	w.Cut(t, "ap", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "eu", links.BothWays, links.Blackhole)
 	begin := time.Now()
 	w.Start(t, "eu")
 	if took := time.Since(begin); took < position.ReportTimeout || took > position.ReportTimeout+3*time.Second {
@@ -111,7 +111,7 @@ func TestFresh_RestartedRegionServesStaleWithoutTheGuard(t *testing.T) {
 		}
 		return ""
 	})
-	if off := w.Status(t, "eu").GuardsOff; !slices.Equal(off, []string{"readiness"}) {
+	if off := w.Status(t, "eu").DisabledGuards; !slices.Equal(off, []string{"readiness"}) {
 		t.Errorf("/status says that %v is off", off)
 	}
 	w.WaitConverged(t)

@@ -26,7 +26,7 @@ func waitJob(t *testing.T, w *regiontest.World, name, job, waitsFor string) {
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		jobs := w.Status(t, name).GC
 		if !slices.ContainsFunc(jobs, func(j region.JobStatus) bool {
-			return j.Name == job && j.Backlog > 0 && j.OldestSeconds > 0 && strings.Contains(j.WaitsFor, waitsFor)
+			return j.Name == job && j.Backlog > 0 && j.BacklogAgeSeconds > 0 && strings.Contains(j.WaitsFor, waitsFor)
 		}) {
 			return fmt.Sprintf("%s does not wait for %s: %+v", job, waitsFor, jobs)
 		}

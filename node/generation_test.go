@@ -23,7 +23,7 @@ func TestExpiry_AcrossACut(t *testing.T) {
 		reset[i].write(1, "X-Expires", far)
 	}
 	w.WaitConverged(t)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for i := range renewed {
 		renewed[i].write(1, "X-Expires", past)
 		renewed[i].write(2)
@@ -130,7 +130,7 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 			create trigger keep before delete on prefs for each row execute function keep();
 			create trigger keep before delete on text_run for each row when (old.value = 'x') execute function keep()`)
 	}
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	prefs.at("eu").write(7)
 	for _, r := range records {
 		r.delete()
@@ -185,7 +185,7 @@ func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	}
 	w.WaitConverged(t)
 	for _, pair := range [][2]string{{"us", "eu"}, {"us", "ap"}, {"eu", "ap"}} {
-		w.Cut(t, pair[0], pair[1], links.BothWays, links.Refuse)
+		w.CutLink(t, pair[0], pair[1], links.BothWays, links.Refuse)
 	}
 	w.Stop(t, "eu")
 	w.RemoveStream(t, "eu")

@@ -41,8 +41,8 @@ type backlogGrowth struct {
 }
 
 // recordAndGetRate records the current size of the backlog, and returns its growth in bytes per second.
-func (b *backlogGrowth) recordAndGetRate(at time.Time, held int64) float64 {
-	b.totalIncrease += max(0, held-b.lastSize)
-	b.lastSize = held
+func (b *backlogGrowth) recordAndGetRate(at time.Time, backlogBytes int64) float64 {
+	b.totalIncrease += max(0, backlogBytes-b.lastSize)
+	b.lastSize = backlogBytes
 	return b.window.recordAndGetRate(at, b.totalIncrease)
 }

@@ -39,7 +39,7 @@ func TestHandles_HistoriesAreLinearizable(t *testing.T) {
 	every(ctx, 250*time.Millisecond, func() {
 		w.HealAll(t)
 		if i := f.chance.IntN(6); i < 3 {
-			w.Cut(t, w.RegionNames()[i], w.RegionNames()[(i+1)%3], f.direction(), links.Refuse)
+			w.CutLink(t, w.RegionNames()[i], w.RegionNames()[(i+1)%3], f.direction(), links.Refuse)
 		}
 	})
 	w.HealAll(t)
@@ -86,7 +86,7 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 		r = request.Release(spelled, q.Claimant)
 	}
 	op := porcupine.Operation{ClientId: client, Input: q.Request, Call: int64(time.Since(h.begin))}
-	a, err := h.world.Try(t, name, r.Method, r.Path, string(r.Body), "Prefer", "wait=1")
+	a, err := h.world.TryRequest(t, name, r.Method, r.Path, string(r.Body), "Prefer", "wait=1")
 	op.Return = int64(time.Since(h.begin))
 	op.Output = linear.Response{Status: a.Status, Holder: a.Field("claimant")}
 	if err != nil || a.Status == 504 {
@@ -130,8 +130,8 @@ func TestHandles_AreDecidedByAMajority(t *testing.T) {
 	waitAgreed(t, w, w.Topology.Handles)
 	name := handleOf(w, "us", 1)
 	w.OK(t, "us", "PUT", "/handle/"+handleOf(w, "us", 2), `{"claimant":"ada"}`)
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
-	w.Cut(t, "us", "ap", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Blackhole)
 	if a := w.Do(t, "us", "PUT", "/handle/"+name, `{"claimant":"ada"}`); a.Status != 504 && a.Status != 503 {
 		t.Errorf("a region that is cut off gives a handle away: %d %s", a.Status, a.Body)
 	}
@@ -165,7 +165,7 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	for _, query := range []string{"", "?consistency=eventual"} {
 		clients = append(clients, func(ctx context.Context) {
 			every(ctx, 2*time.Millisecond, func() {
-				if a, err := w.Try(t, "us", "GET", handle+query, "", "Prefer", "wait=1"); err == nil && a.Status == 404 {
+				if a, err := w.TryRequest(t, "us", "GET", handle+query, "", "Prefer", "wait=1"); err == nil && a.Status == 404 {
 					t.Errorf("%s: %s", query, a.Body)
 				}
 			})
@@ -174,7 +174,7 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	stop := background(t, clients...)
 	restoreFiles(t, w, "us", false)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		a, err := w.Try(t, "us", "GET", handle, "")
+		a, err := w.TryRequest(t, "us", "GET", handle, "")
 		if epoch := w.Status(t, "us").Epoch; err != nil || a.Status != 200 || epoch == 1 {
 			return fmt.Sprintf("in epoch %d the response is %d %s, %v", epoch, a.Status, a.Body, err)
 		}

@@ -21,7 +21,7 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	view := n.tracker.View()
 	add("merge", view.WhyMergeStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
 	add("topology", view.TopologyMismatch(), "Give all regions and routers the same topology.yaml, and reload them.")
-	detail, remedy := n.unlistedPinProblem(view)
+	detail, remedy := n.describePinMissingFromTopology(view)
 	add("pins", detail, remedy)
 	for _, l := range n.peerLinks() {
 		if l.applier != nil {
@@ -31,9 +31,9 @@ func (n *Node) replicationProblems() (problems []region.Problem) {
 	return problems
 }
 
-// unlistedPinProblem describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
+// describePinMissingFromTopology describes the first key prefix that is still pinned (confined) to a region although topology.yaml does not
 // list it. It returns empty strings if there is none.
-func (n *Node) unlistedPinProblem(view position.View) (detail, remedy string) {
+func (n *Node) describePinMissingFromTopology(view position.View) (detail, remedy string) {
 	unlisted := view.PinsNotInTopology()
 	if len(unlisted) == 0 {
 		return "", ""

@@ -75,7 +75,7 @@ func newClientLedger() *clientLedger {
 
 // send sends a write to a region and records its outcome, which it returns.
 func (b *clientLedger) send(t testing.TB, w *regiontest.World, name string, x write) outcome {
-	a, err := w.Try(t, name, x.method, x.path, x.body)
+	a, err := w.TryRequest(t, name, x.method, x.path, x.body)
 	if err == nil {
 		switch a.Status {
 		case 200, 201, 404, 409, 503, 504:

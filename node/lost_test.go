@@ -17,7 +17,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "ap", "POST", "/tags/t/add", `{"tag":"x"}`)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/tags/t", "tags", "[x]") })
 	w.OK(t, "eu", "POST", "/tags/t/remove", `{"tag":"x"}`)
@@ -45,7 +45,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/counter/a", "value", "1") })
 	w.OK(t, "eu", "POST", "/counter/b/incr", "", "X-Ack", "all", "Prefer", "wait=10")
@@ -74,7 +74,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 func TestLost_TextsGoOnWithoutWhatIsLost(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	lost := w.OK(t, "us", "POST", "/text/a/splice", splice("lost")).Field("version_vector")
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/text/a", "text", "lost") })
 	w.OK(t, "eu", "POST", "/text/b/splice", splice("kept"), "X-Ack", "all", "Prefer", "wait=10")

@@ -42,7 +42,7 @@ type Store interface {
 	ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	RegisterAndListPeers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error
-	SaveCompleteness(ctx context.Context, c region.WriteWatermarks) error
+	SaveWriteWatermarks(ctx context.Context, c region.WriteWatermarks) error
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	RowCounts(ctx context.Context) (store.RowCounts, error)
 	DiskUsage(ctx context.Context) (store.DiskUsage, error)

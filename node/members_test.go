@@ -20,7 +20,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	t.Parallel()
 	own := files{}
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu", "ap", "sa"}, ManualStart: true, RelayAfter: time.Second, AdjustConfig: own.change})
-	small := regiontest.WithoutRegion(t, w.Topology, "sa", "us")
+	small := regiontest.TopologyWithoutRegion(t, w.Topology, "sa", "us")
 	for _, name := range []string{"us", "eu", "ap"} {
 		own[name] = small
 		w.StartWithoutWaiting(t, name)
@@ -43,7 +43,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	waitMembers(t, w, "ap", "eu", "sa", "us")
 	b.send(t, w, "sa", incr("sa"))
 
-	without := regiontest.WithoutRegion(t, w.Topology, "ap", "sa")
+	without := regiontest.TopologyWithoutRegion(t, w.Topology, "ap", "sa")
 	w.ReloadTopology(t, "ap", without)
 	w.WaitExited(t, "ap")
 	leaves()
@@ -97,12 +97,12 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
 	waitAgreed(t, w, w.Topology.Handles)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	handle := "/handle/" + handleOf(w, "eu", 1)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "eu", handle, "user:2") })
 
-	alone := *regiontest.WithoutRegion(t, regiontest.WithoutRegion(t, w.Topology, "eu", "us"), "ap", "us")
+	alone := *regiontest.TopologyWithoutRegion(t, regiontest.TopologyWithoutRegion(t, w.Topology, "eu", "us"), "ap", "us")
 	alone.Generation = 1
 	w.ReloadTopology(t, "us", &alone)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", handle, "user:1") })
@@ -140,7 +140,7 @@ func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	release := w.LockTable(t, "us", "outbox")
 	first := make(chan regiontest.Response)
 	go func() {
-		a, _ := w.Try(t, "us", "PUT", handle, `{"claimant":"user:1"}`)
+		a, _ := w.TryRequest(t, "us", "PUT", handle, `{"claimant":"user:1"}`)
 		first <- a
 	}()
 	time.Sleep(500 * time.Millisecond) // it waits for the lock

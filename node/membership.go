@@ -18,9 +18,9 @@ func (n *Node) peerLinks() []*peerLink {
 	return nil
 }
 
-// runLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
+// runPeerLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
 // region has been decommissioned.
-func (n *Node) runLinks(ctx context.Context) error {
+func (n *Node) runPeerLinks(ctx context.Context) error {
 	defer func() { n.closeLinks(n.linksToRemovedRegions) }()
 	for {
 		for _, l := range n.peerLinks() {

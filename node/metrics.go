@@ -27,10 +27,10 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, job := range c.node.gc.Status() {
 		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
-		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
+		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.BacklogAgeSeconds, task)
 		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", metric.Bool(job.WaitsFor != ""), task)
 	}
-	if written := c.node.monitor.space.Load().walBytesWritten; written > 0 {
+	if written := c.node.monitor.latestSpaceUsage.Load().walBytesWritten; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",
 			"What the database has written to its write-ahead log, since its cluster was made.", nil, nil), prometheus.CounterValue, float64(written))
 	}
@@ -85,7 +85,7 @@ func (c metricsCollector) collectLogs(gauge gaugeFunc) {
 }
 
 func (c metricsCollector) collectStorageUsage(gauge gaugeFunc) {
-	space := c.node.monitor.space.Load()
+	space := c.node.monitor.latestSpaceUsage.Load()
 	for peer, bytes := range space.retainedBytesByPeer {
 		gauge("peer_held_bytes", "Bytes of the logs that are retained because the peer has not applied them.", float64(bytes), prometheus.Labels{"peer": peer})
 	}

@@ -22,8 +22,8 @@ type monitor struct {
 	growthByStore            map[string]growthWindow  // recent sizes, by store name
 	peerBacklogs             map[string]backlogGrowth // growth of the retained log bytes, by peer name
 	appliedAtLastMeasurement crdt.Vector              // this region's applied vector at the last measurement
-	space                    atomic.Pointer[spaceUsage]
-	appliedByAll             atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
+	latestSpaceUsage         atomic.Pointer[spaceUsage]
+	appliedByAllPeers        atomic.Pointer[crdt.Vector] // log entries that may be deleted, because all registered peers had applied them at the last save
 
 	savedPeers           []store.Peer         // the peers' state at the last save
 	localStateAtLastSave *position.LocalState // this region's committed state when the peers' progress was last saved
@@ -46,13 +46,13 @@ type spaceUsage struct {
 
 func newMonitor(n *Node) *monitor {
 	k := &monitor{node: n, growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
-	k.space.Store(&spaceUsage{})
-	k.appliedByAll.Store(&crdt.Vector{})
+	k.latestSpaceUsage.Store(&spaceUsage{})
+	k.appliedByAllPeers.Store(&crdt.Vector{})
 	return k
 }
 
-// roundsPerMeasurement is the number of monitor rounds between two storage measurements.
-const roundsPerMeasurement = 10
+// roundsPerStorageMeasurement is the number of monitor rounds between two storage measurements.
+const roundsPerStorageMeasurement = 10
 
 func (k *monitor) run(ctx context.Context) error {
 	if !k.node.waitDatabaseOpen(ctx) {
@@ -61,7 +61,7 @@ func (k *monitor) run(ctx context.Context) error {
 	ticker := time.NewTicker(k.node.cfg.MonitorInterval)
 	defer ticker.Stop()
 	for round := 0; ; round++ {
-		k.logFailure(ctx, k.runRound(ctx, round%roundsPerMeasurement == 0))
+		k.logFailure(ctx, k.runMaintenanceRound(ctx, round%roundsPerStorageMeasurement == 0))
 		k.logTopologyMismatch()
 		k.logClockProblem()
 		select {
@@ -101,17 +101,17 @@ func (k *monitor) logTopologyMismatch() {
 
 // runMaintenanceRound saves the write watermarks and the peers' progress. If withSlowTasks is true, it also measures
 // storage and aborts abandoned handle reservations. It continues after an error, and returns all errors.
-func (k *monitor) runRound(ctx context.Context, full bool) error {
-	errs := []error{k.saveCompletenessTimes(ctx)}
-	if full {
+func (k *monitor) runMaintenanceRound(ctx context.Context, withSlowTasks bool) error {
+	errs := []error{k.saveWriteWatermarks(ctx)}
+	if withSlowTasks {
 		errs = append(errs, k.measureStorage(ctx))
 	}
 	applied := k.node.tracker.View().AppliedByAll()
-	if k.capturePeersIfSaveDue() {
+	if k.snapshotPeerProgressIfSaveDue() {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.savedPeers))
 	}
-	k.appliedByAll.Store(&applied) // allow deleting these entries even if the save failed, because nothing else frees a full disk
-	if full {
+	k.appliedByAllPeers.Store(&applied) // allow deleting these entries even if the save failed, because nothing else frees a full disk
+	if withSlowTasks {
 		errs = append(errs, k.abortAbandonedReservations(ctx))
 	}
 	return errors.Join(errs...)
@@ -119,29 +119,29 @@ func (k *monitor) runRound(ctx context.Context, full bool) error {
 
 // deletableLogEntries returns the log entries that all registered peers have applied. It uses the peers' last saved
 // state, so that a peer's de-registration is durable before entries that the peer needs are deleted.
-func (k *monitor) deletableLogEntries() (entries crdt.Vector, full bool) {
+func (k *monitor) deletableLogEntries() (entries crdt.Vector, overSizeLimit bool) {
 	var size, limit int64
-	for _, store := range k.space.Load().stores {
+	for _, store := range k.latestSpaceUsage.Load().stores {
 		if store.Name == "outbox" || store.Name == "inbox" {
 			size, limit = size+store.Size, store.Limit
 		}
 	}
-	return *k.appliedByAll.Load(), size > limit
+	return *k.appliedByAllPeers.Load(), size > limit
 }
 
-// saveCompletenessTimes records, for the SQL view report.complete, the time up to which each region's writes are applied. It
+// saveWriteWatermarks records, for the SQL view report.complete, the time up to which each region's writes are applied. It
 // does nothing while the disk is full.
-func (k *monitor) saveCompletenessTimes(ctx context.Context) error {
+func (k *monitor) saveWriteWatermarks(ctx context.Context) error {
 	view := k.node.tracker.View()
 	if view.Local().DiskFull {
 		return nil
 	}
-	return k.node.store.SaveCompleteness(ctx, view.Completeness())
+	return k.node.store.SaveWriteWatermarks(ctx, view.WriteWatermarks())
 }
 
 // snapshotPeerProgressIfSaveDue copies the peers' progress to k.savedPeers and returns true if a save is due. A save is
 // due after any progress, after a failure, and at least once a minute.
-func (k *monitor) capturePeersIfSaveDue() bool {
+func (k *monitor) snapshotPeerProgressIfSaveDue() bool {
 	peers, local := k.currentPeerRows(), k.node.tracker.Local()
 	if !k.lastRoundFailed && local == k.localStateAtLastSave && slices.EqualFunc(peers, k.savedPeers, samePeerProgress) && time.Since(k.peersSavedAt) < time.Minute {
 		return false

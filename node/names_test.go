@@ -152,8 +152,8 @@ func TestReserved_UntilTheBatchsRegionIsBack(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		return strings.Repeat("ap does not commit", 1-int(w.QueryInt(t, "ap", "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")))
 	})
-	w.Cut(t, "ap", "us", links.BothWays, links.Refuse)
-	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "us", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "eu", links.BothWays, links.Refuse)
 	release()
 	batch.Wait()
 	waitReserved(t, w, name)
@@ -184,7 +184,7 @@ func TestReserved_IsGivenUpByTheBatchsRegion(t *testing.T) {
 	leaveReserved(t, w, 4) // for which nobody asks
 	waitReserved(t, w, name)
 	for _, at := range []string{"us", "eu"} {
-		w.ReloadTopology(t, at, regiontest.WithoutRegion(t, w.Topology, "ap", "eu"))
+		w.ReloadTopology(t, at, regiontest.TopologyWithoutRegion(t, w.Topology, "ap", "eu"))
 	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return claimed(t, w, "us", "/handle/"+name, "bob") })
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })

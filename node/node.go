@@ -38,7 +38,7 @@ type Node struct {
 	registry              *prometheus.Registry
 	topology              atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
 	links                 atomic.Pointer[[]*peerLink]
-	linksToRemovedRegions []*peerLink // links to removed regions whose logs are still being read; accessed only by runLinks
+	linksToRemovedRegions []*peerLink // links to removed regions whose logs are still being read; accessed only by runPeerLinks
 	trust                 *trust.Trust
 	store                 Store
 	tracker               *position.Tracker
@@ -106,7 +106,7 @@ func (n *Node) Run(ctx context.Context) error {
 		func(ctx context.Context) error { return n.tracker.PublishReports(ctx, n.stream) },
 		n.monitor.run, n.runRetention,
 		n.election.Run,
-		n.runLinks,
+		n.runPeerLinks,
 		n.trust.WatchCredentialFiles,
 	}
 	var g run.Group

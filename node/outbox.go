@@ -41,13 +41,13 @@ func (o outbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]regi
 	return records, err
 }
 
-func (o outbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
+func (o outbox) Bounds(ctx context.Context) (n shipper.OutboxBounds, err error) {
 	floors, err := o.node.store.FirstRetainedSeqs(ctx)
 	if err != nil {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Bounds{FirstRetained: max(floors[o.origin], 1), Head: head.Seq, HeadChecksum: head.Checksum}
+	n = shipper.OutboxBounds{FirstRetained: max(floors[o.origin], 1), Head: head.Seq, HeadChecksum: head.Checksum}
 	n.FirstNeededByPeers = max(n.FirstRetained, o.node.tracker.View().StoredByAll()+1)
 	for _, p := range o.node.tracker.View().Peers() {
 		n.NextSeqByPeer = append(n.NextSeqByPeer, p.Stored[o.origin]+1)

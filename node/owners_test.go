@@ -101,7 +101,7 @@ func TestOwners_TheSuccessorOfALostRegionHasItsDecisions(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Minute})
 	waitAgreed(t, w, w.Topology.Handles)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	handle := "/handle/" + handleOf(w, "eu", 1)
 	if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:1"}`); a.Status != 201 {
 		t.Fatalf("%d %s", a.Status, a.Body)
@@ -130,7 +130,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 			c.Topology = before
 		}
 	}})
-	before = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
+	before = regiontest.TopologyWithoutRegion(t, w.Topology, "ap", "eu")
 	w.StartWithoutWaiting(t, "us")
 	w.Start(t, "eu")
 	w.WaitReady(t, "us")
@@ -142,8 +142,8 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	w.Start(t, "ap")
 	w.WaitConverged(t)
 
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
-	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.OK(t, "ap", "PATCH", "/prefs/p", `{"f":2}`)
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })

@@ -13,7 +13,7 @@ import (
 
 // updatePeerLogRetention stops retaining log entries for peers that exceed a retention limit. It resumes retention for
 // peers that can still catch up from the log.
-func (k *monitor) updateRegistrations(m *storageMeasurement) {
+func (k *monitor) updatePeerLogRetention(m *storageMeasurement) {
 	for _, p := range m.peers {
 		registered, why := m.shouldRetainLogsFor(k.node.cfg.Topology.Retention, p)
 		if registered == p.Registered {

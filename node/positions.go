@@ -20,16 +20,16 @@ func (p trackerAdapter) WithoutLostEntries(v crdt.Vector) crdt.Vector {
 func (p trackerAdapter) Reachable(name string) bool    { return p.View().Reachable(name) }
 func (p trackerAdapter) RegionExists(name string) bool { return p.View().RegionExists(name) }
 func (p trackerAdapter) RoutesTo(name string) []string { return p.View().RoutesTo(name) }
-func (p trackerAdapter) PeersWithout(f region.FeatureCheck) []string {
+func (p trackerAdapter) PeersWithoutFeature(f region.FeatureCheck) []string {
 	return p.View().PeersWithoutFeature(f)
 }
 
-func (p trackerAdapter) NumRegistered() int                   { return p.View().NumRegisteredPeers() }
+func (p trackerAdapter) NumRegisteredPeers() int              { return p.View().NumRegisteredPeers() }
 func (p trackerAdapter) WorldClock() time.Time                { return p.View().MedianClockTime() }
 func (p trackerAdapter) Isolated() bool                       { return p.View().Isolated() }
 func (p trackerAdapter) TopologyMismatch() string             { return p.View().TopologyMismatch() }
 func (p trackerAdapter) PeerHead(name string) region.Position { return p.View().PeerHead(name) }
-func (p trackerAdapter) FullyRemoved(name string) bool { return p.View().FullyRemoved(name) }
+func (p trackerAdapter) FullyRemoved(name string) bool        { return p.View().FullyRemoved(name) }
 
-func (p trackerAdapter) CanSettle() bool                       { return p.View().CanResolveReservations() }
+func (p trackerAdapter) CanResolveReservations() bool          { return p.View().CanResolveReservations() }
 func (p trackerAdapter) EscrowAccounts() region.EscrowAccounts { return p.View().EscrowAccounts() }

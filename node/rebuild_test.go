@@ -48,7 +48,7 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 
 			w.Stop(t, "us")
 			for _, peer := range regions[1:] {
-				w.Cut(t, "us", peer, links.BothWays, links.Refuse)
+				w.CutLink(t, "us", peer, links.BothWays, links.Refuse)
 			}
 			w.Restore(t, "us")
 			w.Start(t, "us")
@@ -74,7 +74,7 @@ func TestStock_IsFrozenIfTheStreamIsBeingRefilled(t *testing.T) {
 	if err := errors.Join(server.Log(own).Recreate(t.Context(), 1), server.Close()); err != nil {
 		t.Fatal(err)
 	}
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Start(t, "us")
 	wantProblem(t, w.Do(t, "us", "POST", "/stock/lamp/take", ""), 503, "rights-away", "frozen", "5")
 }

@@ -19,7 +19,7 @@ func TestCut_WithoutRelay(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	claims := claimAt(t, w, "ap")
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	seenByAp(t, w, "us", "eu")
 
 	for blocked, on := range map[string]string{"us": "eu", "eu": "us"} {
@@ -60,7 +60,7 @@ func TestCut_RelayCarriesLogsAroundIt(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
 	claims := claimAt(t, w, "ap")
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	seenByAp(t, w, "us", "eu")
 	for _, path := range []string{"/profile/us", "/profile/eu"} {
 		for _, name := range w.RegionNames() {
@@ -83,7 +83,7 @@ func TestCut_RelayKeepsEveryoneFresh(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{RelayAfter: after})
 	beat(t, w)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return staler(t, w, after) })
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	regiontest.Consistently(t, 12*time.Second, func() string { return staler(t, w, 2*after) })
 	for _, name := range []string{"us", "eu"} {
 		if n := metric(t, w, name, `pangea_relay_entries_total{holder="ap"}`); n == 0 {
@@ -146,7 +146,7 @@ func claimAt(t *testing.T, w *regiontest.World, owner string) *claims {
 	stop := background(t, func(ctx context.Context) {
 		every(ctx, 50*time.Millisecond, func() {
 			n++
-			a, err := w.Try(t, owner, "PUT", "/handle/"+handleOf(w, owner, n), `{"claimant":"user"}`, "Prefer", "wait=25")
+			a, err := w.TryRequest(t, owner, "PUT", "/handle/"+handleOf(w, owner, n), `{"claimant":"user"}`, "Prefer", "wait=25")
 			if err != nil || a.Status != 201 {
 				t.Errorf("claim %d at %s: %d %s %v", n, owner, a.Status, a.Body, err)
 			}

@@ -41,7 +41,7 @@ func remove(t *testing.T, w *regiontest.World, own files, gone string) {
 	for _, name := range w.RegionNames() {
 		w.Stop(t, name)
 	}
-	own["us"] = regiontest.WithoutRegion(t, w.Topology, gone, "eu")
+	own["us"] = regiontest.TopologyWithoutRegion(t, w.Topology, gone, "eu")
 	own["eu"] = own["us"]
 	w.StartWithoutWaiting(t, "us")
 	w.StartWithoutWaiting(t, "eu")
@@ -62,7 +62,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "eu", "/counter/a", "value", "2") })
 	w.Destroy(t, "ap")
 	w.Stop(t, "eu")
-	own["us"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
+	own["us"] = regiontest.TopologyWithoutRegion(t, w.Topology, "ap", "eu")
 	own["eu"] = own["us"]
 	w.StartWithoutWaiting(t, "eu")
 	w.Start(t, "us")
@@ -87,8 +87,8 @@ func TestLost_AClientThatHasSeenTheLastWriteIsServed(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{AdjustConfig: forgetful})
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
-	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "eu", "ap", links.BothWays, links.Refuse)
 	seen := w.OK(t, "ap", "POST", "/counter/a/incr", "").Header.Get("X-Version-Vector")
 	w.Destroy(t, "ap")
 	for _, name := range []string{"us", "eu"} {

@@ -28,19 +28,19 @@ const (
 // replayStream recovers entries that a database restore has lost, by copying them back from the region's own stream. It
 // must run before the shipper replaces the stream, which may have their only copy. It retries until every recoverable
 // entry is stored, or ctx ends. Meanwhile the region normally serves no clients (I13).
-func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
-	s := &streamReplay{node: n, log: n.stream.Log(own), currentLog: own}
+func (n *Node) replayStream(ctx context.Context, currentLog crdt.Origin) {
+	s := &streamReplay{node: n, log: n.stream.Log(currentLog), currentLog: currentLog}
 	wait, since := replayMinBackoff, time.Now()
 	for logged := false; ctx.Err() == nil; logged = true {
 		found := s.numRecovered
 		err := s.replayRemaining(ctx)
 		if err == nil {
-			n.tracker.MarkStreamReplayed(own, true)
+			n.tracker.MarkStreamReplayed(currentLog, true)
 			break
 		}
-		n.serveIfReplayBlocked(own, since, err)
+		n.allowServingIfReplayBlocked(currentLog, since, err)
 		if !logged && ctx.Err() == nil {
-			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.OriginAttr(own), "err", err)
+			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.OriginAttr(currentLog), "err", err)
 		}
 		if s.numRecovered > found {
 			wait = replayMinBackoff
@@ -49,15 +49,15 @@ func (n *Node) replayStream(ctx context.Context, own crdt.Origin) {
 		wait = min(2*wait, replayMaxBackoff)
 	}
 	if s.numRecovered > 0 {
-		n.cfg.Logger.Info("stored entries that only the previous stream had", region.OriginAttr(own), "entries", s.numRecovered)
+		n.cfg.Logger.Info("stored entries that only the previous stream had", region.OriginAttr(currentLog), "entries", s.numRecovered)
 	}
 }
 
 // allowServingIfReplayBlocked lets the region serve clients if the recovery of lost entries from its stream is stuck.
 // Recovery is stuck if the stream stays unreadable, or if no reachable peer has the preceding entries.
-func (n *Node) serveIfReplayBlocked(own crdt.Origin, since time.Time, err error) {
+func (n *Node) allowServingIfReplayBlocked(currentLog crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errStreamUnreadable) && time.Since(since) > streamCheckTimeout || errors.Is(err, errNoPeerCanFillGap) {
-		n.tracker.MarkStreamReplayed(own, false)
+		n.tracker.MarkStreamReplayed(currentLog, false)
 	}
 }
 
@@ -96,11 +96,11 @@ func (s *streamReplay) replayRemaining(ctx context.Context) error {
 }
 
 // followsLastEntry reports whether e continues the log and checksum chain of entries, or entries is empty.
-func followsLastEntry(run []*region.Entry, e *region.Entry) bool {
-	if len(run) == 0 {
+func followsLastEntry(entries []*region.Entry, e *region.Entry) bool {
+	if len(entries) == 0 {
 		return true
 	}
-	last := run[len(run)-1]
+	last := entries[len(entries)-1]
 	return e.Origin == last.Origin && e.Seq == last.Seq+1 && e.ExtendsChecksumChain(last.Checksum)
 }
 

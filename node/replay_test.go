@@ -26,7 +26,7 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 	w.Stop(t, "us")
 	w.DumpDatabase(t, "us")
 	w.Start(t, "us")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 300) // more than is delivered at once
 	inStream(t, w, 310)
 	w.Stop(t, "us")
@@ -45,7 +45,7 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 		return ""
 	})
 	regiontest.Consistently(t, position.ReportTimeout+2*time.Second, func() string { // it waits for no peer then
-		if a, err := w.Try(t, "us", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
+		if a, err := w.TryRequest(t, "us", "GET", "/counter/a", ""); err == nil && a.Status != 503 {
 			return fmt.Sprintf("it serves %d %s", a.Status, a.Body)
 		}
 		return ""
@@ -71,7 +71,7 @@ func TestReplay_FollowsTheSnapshot(t *testing.T) {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), large)
 	}
 	w.WaitConverged(t)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 10)
 	head := w.Status(t, "us").Head.Seq
 	inStream(t, w, head)
@@ -106,7 +106,7 @@ func TestReplay_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 	w.Stop(t, "us")
 	w.DumpDatabase(t, "us")
 	w.Start(t, "us")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 20)
 	inStream(t, w, 30)
 	w.Restore(t, "us")
@@ -132,8 +132,8 @@ func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "us")
 	w.DumpDatabase(t, "us")
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
-	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.Start(t, "us")
 	large := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
 	for n := range 2 * 4 * region.MaxEntryBytes / 60_000 {
@@ -147,7 +147,7 @@ func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 		}
 		return ""
 	})
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 10)
 	inStream(t, w, w.Status(t, "us").Head.Seq)
 	w.Stop(t, "us")
@@ -178,7 +178,7 @@ func TestReplay_AStreamThatCannotBeReadYet(t *testing.T) {
 	w.Stop(t, "us")
 	w.DumpDatabase(t, "us")
 	for range 2 { // the second time, the stream may hold a later epoch than us takes
-		w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+		w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 		w.Start(t, "us")
 		writeEntries(t, w, 5)
 		inStream(t, w, w.Status(t, "us").Head.Seq)

@@ -58,8 +58,8 @@ func TestReports_ShowEachClassAndWhatIsMissing(t *testing.T) {
 	writeEachClass(t, w)
 	w.WaitConverged(t)
 	awaitComplete(t, w, "us", time.Unix(1, 0), "us", "eu", "ap")
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "ap", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "eu", "PUT", "/profile/order", `{"item":"bike"}`)
 	ordered := time.Now()
 	w.OK(t, "us", "PUT", "/profile/ended", "1", "X-Expires", "2001-01-01T00:00:00Z") // it remains while eu is away

@@ -68,8 +68,8 @@ func restored(t *testing.T, r restore, cut bool) {
 	w.Stop(t, "us")
 	r.restore(t, w)
 	if cut {
-		w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
-		w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+		w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+		w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	}
 	w.Start(t, "us")
 	if !cut {
@@ -186,7 +186,7 @@ func TestRestore_NoResponseIsOlderThanItsVector(t *testing.T) {
 			key := i
 			every(ctx, 2*time.Millisecond, func() {
 				key = (key + 1) % keys
-				a, err := w.Try(t, "us", "GET", fmt.Sprintf("/profile/k%d", key), "")
+				a, err := w.TryRequest(t, "us", "GET", fmt.Sprintf("/profile/k%d", key), "")
 				if err == nil && a.Status == 404 {
 					t.Errorf("%s", a.Body)
 				}

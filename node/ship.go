@@ -20,7 +20,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 		return nil
 	}
 	since := time.Now()
-	var unused crdt.Origin // the latest log seen while it was empty; it is normal for that log to have no stream yet
+	var lastEmptyLog crdt.Origin // the latest log seen while it was empty; it is normal for that log to have no stream yet
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
 		// Wait until the writer has compared the stream with the database. Shipping could rebuild the stream from the
@@ -30,11 +30,11 @@ func (n *Node) runShipper(ctx context.Context) error {
 			continue
 		}
 		if local.Head.Seq == 0 {
-			unused = local.Origin
+			lastEmptyLog = local.Origin
 		}
 		tail, err := n.streamTail(ctx, local.Origin)
 		if err != nil {
-			n.serveIfReplayBlocked(local.Origin, since, err)
+			n.allowServingIfReplayBlocked(local.Origin, since, err)
 			poll.Sleep(ctx, replayMinBackoff)
 			continue
 		}
@@ -44,7 +44,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 			continue
 		}
 		n.replayStream(ctx, local.Origin)
-		if err := n.shipEpoch(ctx, local.Origin, unused == local.Origin); err != nil {
+		if err := n.shipEpoch(ctx, local.Origin, lastEmptyLog == local.Origin); err != nil {
 			return err
 		}
 		since = time.Now()
@@ -53,7 +53,7 @@ func (n *Node) runShipper(ctx context.Context) error {
 }
 
 // shipEpoch publishes the given log to the region's stream, until the region starts a new epoch or ctx ends.
-func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) error {
+func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, startedEmpty bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -61,7 +61,7 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
-		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, StartedEmpty: unused,
+		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, StartedEmpty: startedEmpty,
 	})
 }
 

@@ -39,15 +39,15 @@ func (k *monitor) measureStorage(ctx context.Context) error {
 	}
 	// Publish the bytes retained for each peer first, so that the metrics already show the cause when a peer is
 	// de-registered.
-	k.space.Store(&spaceUsage{k.space.Load().stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
-	k.updateRegistrations(m)
+	k.latestSpaceUsage.Store(&spaceUsage{k.latestSpaceUsage.Load().stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
+	k.updatePeerLogRetention(m)
 	m.peers = k.node.tracker.View().Peers()
 	stores, err := k.spaceUsageOfStores(m)
 	if err != nil {
 		return err
 	}
 	k.appliedAtLastMeasurement = k.node.tracker.Local().Applied
-	k.space.Store(&spaceUsage{stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
+	k.latestSpaceUsage.Store(&spaceUsage{stores, m.retainedBytesByPeer, m.sizes.WALBytesWritten})
 	return nil
 }
 
@@ -144,15 +144,15 @@ func diskUsage(dir string) (region.StorageUsage, error) {
 }
 
 // spaceUsageOfLogs returns the total space used by the logs that includeLog selects, labelled with name.
-func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, belongs func(crdt.Origin) bool) region.StorageUsage {
+func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, includeLog func(crdt.Origin) bool) region.StorageUsage {
 	limits := k.node.cfg.Topology.Retention
 	s := region.StorageUsage{
-		Name: name, Unit: "bytes", Limit: limits.MaxBytesPerPeer, CleanupBlockedBy: m.peerBlockingLogDeletion(k.appliedAtLastMeasurement, belongs),
+		Name: name, Unit: "bytes", Limit: limits.MaxBytesPerPeer, CleanupBlockedBy: m.peerBlockingLogDeletion(k.appliedAtLastMeasurement, includeLog),
 		LimitDescription: fmt.Sprintf("de-registering a peer for which %s of outbox and inbox are kept, or that is away for %s",
 			humanize.IBytes(uint64(limits.MaxBytesPerPeer)), limits.MaxPeerAbsence),
 	}
 	for log, bytes := range m.logBytes {
-		if belongs(log) {
+		if includeLog(log) {
 			s.Size += bytes
 		}
 	}
@@ -161,10 +161,10 @@ func (k *monitor) spaceUsageOfLogs(m *storageMeasurement, name string, belongs f
 
 // peerBlockingLogDeletion returns the lagging peer for which the most log bytes are retained, or "". A peer lags if it
 // is registered, and is behind the applied vector in a log that includeLog selects.
-func (m *storageMeasurement) peerBlockingLogDeletion(applied crdt.Vector, belongs func(crdt.Origin) bool) string {
+func (m *storageMeasurement) peerBlockingLogDeletion(applied crdt.Vector, includeLog func(crdt.Origin) bool) string {
 	logs := slices.Collect(maps.Keys(applied))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {
-		return !p.Registered || !slices.ContainsFunc(logs, func(log crdt.Origin) bool { return belongs(log) && p.Applied[log] < applied[log] })
+		return !p.Registered || !slices.ContainsFunc(logs, func(log crdt.Origin) bool { return includeLog(log) && p.Applied[log] < applied[log] })
 	})
 	if len(behind) == 0 {
 		return ""

@@ -172,7 +172,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 		c.MonitorInterval = 100 * time.Millisecond
 		limit(c, func(r *topology.Retention) { r.MaxConflicts = keep })
 	}})
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for n := range races {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), "1")
 	}

@@ -26,7 +26,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // empty slices, so that JSON has [] instead of null
-		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Disabled(), GC: n.gc.Status(), Problems: n.problems(),
+		Handles: n.handleStatus(), DisabledGuards: n.cfg.Topology.Guards.Disabled(), GC: n.gc.Status(), Problems: n.problems(),
 	}
 	local := view.Local()
 	if local == nil {
@@ -39,11 +39,11 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
-			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, RelayPeer: lag.RelayPeer,
+			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsToCatchUp: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, RelayPeer: lag.RelayPeer,
 		}
 	}
 	s.Bootstrap = n.bootstrapper.Status()
-	space := n.monitor.space.Load()
+	space := n.monitor.latestSpaceUsage.Load()
 	s.StorageUsage = append(s.StorageUsage, space.stores...)
 	for _, p := range view.Peers() {
 		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.retainedBytesByPeer[p.Region]))
@@ -71,13 +71,13 @@ func (n *Node) WorldStatus() region.WorldStatus {
 // DatabaseAddress returns the address of the region's database, without a password.
 func (n *Node) DatabaseAddress() string { return n.store.Address() }
 
-func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerStatus {
+func peerStatus(p position.PeerState, ownLog crdt.Origin, retainedBytes int64) region.PeerStatus {
 	s := region.PeerStatus{
 		Region: p.Region, RegisteredForRetention: p.Registered, Reachable: p.Reachable, Ready: p.Ready,
-		LastReportSeconds: -1, StoredSeq: p.Stored[own], AppliedSeq: p.Applied[own], RetainedLogBytes: held,
+		SecondsSinceLastReport: -1, StoredSeq: p.Stored[ownLog], AppliedSeq: p.Applied[ownLog], RetainedLogBytes: retainedBytes,
 	}
 	if p.HasReported {
-		s.LastReportSeconds = p.SinceReport.Seconds()
+		s.SecondsSinceLastReport = p.SinceReport.Seconds()
 	}
 	return s
 }

@@ -95,7 +95,7 @@ func TestStock_ACutOffRegionSellsItsShare(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	openShop(t, w, 5)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "eu", "POST", "/stock/lamp/take", by(2))
 	w.Stop(t, "eu")
 	w.Start(t, "eu")

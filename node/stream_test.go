@@ -132,7 +132,7 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 	}
 	stop = background(t, clients...)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, s.w, 50) })
-	s.w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	s.w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	line := `{"op":"profile.put","key":"big%d","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
 	const batch = bigWrites / 10 // an entry, or two
 	for from := 0; from < bigWrites; from += batch {

@@ -28,14 +28,14 @@ func TestRelay_SurvivorsOfALostRegionCompleteEachOther(t *testing.T) {
 	claims := claimAt(t, w, "ap")
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, w, 50) })
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	regiontest.Eventually(t, after, func() string {
 		if more := stored(t, w, "ap")[lost] - stored(t, w, "eu")[lost]; int64(more) < 10 {
 			return fmt.Sprintf("ap holds %d entries of us more than eu", int64(more))
 		}
 		return ""
 	})
-	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	w.Stop(t, "us")
 	held := stored(t, w, "ap")[lost]
 	if have := stored(t, w, "eu")[lost]; have >= held {

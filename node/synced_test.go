@@ -75,7 +75,7 @@ func TestDeletion_WinsAgainstARestartedRegion(t *testing.T) {
 				r.write(1, "X-Ack", "all")
 			}
 			waitSynced(t, w, "eu")
-			w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+			w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 			i.do(t, w)
 			w.WaitReady(t, "eu")
 			for _, r := range sessions {

@@ -23,7 +23,7 @@ func TestText_TwoRegionsEditAtOnce(t *testing.T) {
 		}
 		return ""
 	})
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	at := fmt.Sprintf(`{"at":10,"seen":%q,"insert":`, read.Field("version_vector"))
 	for _, char := range "tahw" { // each before the last one
 		w.OK(t, "us", "POST", "/text/note/splice", at+`"`+string(char)+`"}`)

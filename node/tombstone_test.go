@@ -43,7 +43,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 	w.OK(t, "eu", "POST", "/counter/now-us-pauses/incr", "")
 	w.WaitConverged(t)
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse) // what arrives before a local write is merged with that
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse) // what arrives before a local write is merged with that
 	w.OK(t, "eu", "PATCH", "/prefs/p", `{"f":2}`)
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 	w.Heal(t, "us", "eu")

@@ -226,7 +226,7 @@ func (w *tracedWorld) traceNoRoute(t *testing.T) {
 // traceFromOutbox has the shipper make the stream again before eu has read the entry.
 func (w *tracedWorld) traceFromOutbox(t *testing.T) {
 	id, parent := newTrace()
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/counter/"+secret+"/incr", "", "traceparent", parent)
 	w.want(t, id, way("us", "ap"))
 	deleteStream(t, w.World, "us")

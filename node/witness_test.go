@@ -28,7 +28,7 @@ func TestWitness_OneOfTwoPartitionedRegionsLeads(t *testing.T) {
 	w.StartAll(t)
 	waitMembers(t, w, "eu", "us", region.Witness)
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	time.Sleep(4 * time.Second) // until then both may own their own
 	leader, n := "", 0
 	regiontest.Eventually(t, regiontest.Timeout, func() string {

@@ -80,8 +80,8 @@ func (a *Assignment) NextVersion() *Assignment {
 
 // HasQuorum reports whether the given predicate is true for a majority of the members. During a membership change it
 // also requires a majority of the previous members (joint consensus).
-func (a *Assignment) HasQuorum(has func(region string) bool) bool {
-	return isMajority(a.Members, has) && (a.PreviousMembers == nil || isMajority(a.PreviousMembers, has))
+func (a *Assignment) HasQuorum(agrees func(region string) bool) bool {
+	return isMajority(a.Members, agrees) && (a.PreviousMembers == nil || isMajority(a.PreviousMembers, agrees))
 }
 
 // HasDurabilityQuorum reports whether enough regions store a write to a handle (unique name): all RequiredReplicas if
@@ -95,8 +95,8 @@ func (a *Assignment) HasDurabilityQuorum(stores func(region string) bool) bool {
 
 // CanLead reports whether the named region is eligible to be a leader. If the assignment lists RequiredReplicas, the
 // region must be one of them and must have caught up, because other regions may lack acknowledged writes.
-func (a *Assignment) CanLead(name string) bool {
-	return len(a.RequiredReplicas) == 0 || name != a.JoiningReplica && slices.Contains(a.RequiredReplicas, name)
+func (a *Assignment) CanLead(regionName string) bool {
+	return len(a.RequiredReplicas) == 0 || regionName != a.JoiningReplica && slices.Contains(a.RequiredReplicas, regionName)
 }
 
 // Reconfiguring reports whether a change of the voting members or of the required replicas is in progress.
@@ -104,19 +104,19 @@ func (a *Assignment) Reconfiguring() bool {
 	return a.NeedsUnanimity || a.PreviousMembers != nil || a.JoiningReplica != ""
 }
 
-// IsChosen reports whether enough members have accepted the assignment for it to take effect. The very first assignment
+// HasEnoughAcceptances reports whether enough members have accepted the assignment for it to take effect. The very first assignment
 // needs all members, and later ones need a quorum.
-func (a *Assignment) IsChosen(has func(region string) bool) bool {
+func (a *Assignment) HasEnoughAcceptances(accepted func(region string) bool) bool {
 	if a.NeedsUnanimity {
-		return countMatching(a.Members, has) == len(a.Members)
+		return countMatching(a.Members, accepted) == len(a.Members)
 	}
-	return a.HasQuorum(has)
+	return a.HasQuorum(accepted)
 }
 
-func isMajority(names []string, has func(string) bool) bool {
-	return 2*countMatching(names, has) > len(names)
+func isMajority(names []string, matches func(string) bool) bool {
+	return 2*countMatching(names, matches) > len(names)
 }
 
-func countMatching(names []string, has func(string) bool) int {
-	return len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !has(name) }))
+func countMatching(names []string, matches func(string) bool) int {
+	return len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !matches(name) }))
 }

@@ -26,14 +26,14 @@ func (w *Write) SingleWrites() iter.Seq[*Write] {
 	}
 }
 
-// HasHandles reports whether the write changes a handle (unique name), either directly or as part of an atomic batch.
-func (w *Write) HasHandles() bool {
+// ChangesHandles reports whether the write changes a handle (unique name), either directly or as part of an atomic batch.
+func (w *Write) ChangesHandles() bool {
 	return w.Class() == Handle || slices.ContainsFunc(w.BatchWrites, func(line Write) bool { return line.Class() == Handle })
 }
 
-// TextsReusedAfterEdit returns the keys of the text records that an atomic batch first edits and then writes again. It
+// TextKeysWrittenAgainInBatch returns the keys of the text records that an atomic batch first edits and then writes again. It
 // returns nil if there are none.
-func (w *Write) TextsReusedAfterEdit() (keys map[string]bool) {
+func (w *Write) TextKeysWrittenAgainInBatch() (keys map[string]bool) {
 	edited := map[string]bool{}
 	for i := range w.BatchWrites {
 		line := &w.BatchWrites[i]

@@ -25,19 +25,19 @@ import (
 // the capacity of buf.
 func (e *Entry) Encode(buf []byte, prev Checksum) {
 	e.Format = e.requiredFormat()
-	table := append(make([]crdt.Origin, 0, len(e.Deps)+1), e.Origin)
+	originTable := append(make([]crdt.Origin, 0, len(e.Deps)+1), e.Origin)
 	for _, o := range e.Deps.Origins() {
 		if o != e.Origin {
-			table = append(table, o)
+			originTable = append(originTable, o)
 		}
 	}
 	b := append(buf[:0], byte(e.Format))
-	b = binary.AppendUvarint(b, uint64(len(table)))
-	for _, o := range table {
+	b = binary.AppendUvarint(b, uint64(len(originTable)))
+	for _, o := range originTable {
 		b = wire.AppendOrigin(b, o)
 	}
 	b = binary.AppendUvarint(b, e.Seq)
-	for _, o := range table {
+	for _, o := range originTable {
 		b = binary.AppendUvarint(b, e.Deps[o])
 	}
 	b = binary.AppendUvarint(b, e.FirstOrdinal)
@@ -45,7 +45,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 	b = binary.AppendUvarint(b, uint64(len(e.Events)))
 	last := ""
 	for i := range e.Events {
-		b = e.Events[i].appendEncoded(b, table, last)
+		b = e.Events[i].appendEncoded(b, originTable, last)
 		last = e.Events[i].Key
 	}
 	e.Checksum = prev.Next(b)
@@ -61,20 +61,20 @@ func (e *Entry) requiredFormat() format.Version {
 	return oldest
 }
 
-func appendDots(b []byte, dots []crdt.Dot, table []crdt.Origin) []byte {
+func appendDots(b []byte, dots []crdt.Dot, originTable []crdt.Origin) []byte {
 	b = binary.AppendUvarint(b, uint64(len(dots)))
 	for _, d := range dots {
-		b = appendOriginIndex(b, d.Origin, table)
+		b = appendOriginIndex(b, d.Origin, originTable)
 		b = binary.AppendUvarint(b, d.Ordinal)
 		b = binary.AppendUvarint(b, d.Seq)
 	}
 	return b
 }
 
-func appendOriginIndex(b []byte, o crdt.Origin, table []crdt.Origin) []byte {
-	at := slices.Index(table, o)
+func appendOriginIndex(b []byte, o crdt.Origin, originTable []crdt.Origin) []byte {
+	at := slices.Index(originTable, o)
 	if at < 0 {
-		panic(fmt.Sprintf("%v was never applied: %v", o, table))
+		panic(fmt.Sprintf("%v was never applied: %v", o, originTable))
 	}
 	return binary.AppendUvarint(b, uint64(at))
 }
@@ -103,27 +103,27 @@ func Decode(payload []byte) (*Entry, error) {
 }
 
 func (e *Entry) decode(r *wire.Reader) {
-	table := make([]crdt.Origin, r.Count(3))
-	for i := range table {
-		table[i] = r.Origin()
+	originTable := make([]crdt.Origin, r.Count(3))
+	for i := range originTable {
+		originTable[i] = r.Origin()
 	}
-	if len(table) == 0 {
+	if len(originTable) == 0 {
 		r.Expect(false)
 		return
 	}
-	e.Origin, e.Seq = table[0], r.Uint()
-	e.Deps = make(crdt.Vector, len(table))
-	for _, o := range table {
+	e.Origin, e.Seq = originTable[0], r.Uint()
+	e.Deps = make(crdt.Vector, len(originTable))
+	for _, o := range originTable {
 		e.Deps[o] = r.Uint()
 	}
 	e.FirstOrdinal = r.Uint()
 	e.CommittedAt = time.UnixMicro(r.Int())
-	r.Expect(len(e.Deps) == len(table) && e.Seq > 0 && e.FirstOrdinal > 0)
+	r.Expect(len(e.Deps) == len(originTable) && e.Seq > 0 && e.FirstOrdinal > 0)
 	e.Events = make([]Event, r.Count(4)) // an event takes at least 4 bytes, which bounds the allocation for a corrupt count
-	last := ""
+	previousKey := ""
 	for i := range e.Events {
-		e.Events[i].decode(r, table, last)
-		last = e.Events[i].Key
+		e.Events[i].decode(r, originTable, previousKey)
+		previousKey = e.Events[i].Key
 	}
 	r.Expect(e.Format >= e.requiredFormat())
 }
@@ -144,20 +144,20 @@ func (ev *Event) MinFormat() format.Version {
 	return ev.Class().MinFormat()
 }
 
-func (ev *Event) appendEncoded(b []byte, table []crdt.Origin, last string) []byte {
+func (ev *Event) appendEncoded(b []byte, originTable []crdt.Origin, previousKey string) []byte {
 	b = append(b, byte(ev.Kind))
 	if ev.UsesGenerationFormat {
-		b[len(b)-1] += generationalKindOffset
+		b[len(b)-1] += generationFormatKindOffset
 	}
 	if ev.Kind == PinnedPlaceholder {
 		return append(b, byte(ev.RecordClass), 0, 0) // padded to the minimum event size that Entry.decode assumes
 	}
-	if ev.Key == last {
+	if ev.Key == previousKey {
 		b = append(b, 0)
 	} else {
 		b = wire.AppendString(b, ev.Key)
 	}
-	return ev.appendFields(b, table)
+	return ev.appendFields(b, originTable)
 }
 
 func (ev *Event) appendNullable(b []byte) []byte {
@@ -168,21 +168,21 @@ func (ev *Event) appendNullable(b []byte) []byte {
 	return wire.AppendString(append(b, 0), ev.Value)
 }
 
-func (ev *Event) decode(r *wire.Reader, table []crdt.Origin, last string) {
+func (ev *Event) decode(r *wire.Reader, originTable []crdt.Origin, previousKey string) {
 	if ev.Kind = Kind(r.Byte()); ev.Kind == PinnedPlaceholder {
 		ev.RecordClass = Class(r.Byte())
 		r.Expect(slices.Contains(Classes(), ev.RecordClass) && r.Byte() == 0 && r.Byte() == 0)
 		return
 	}
-	if kind := ev.Kind - generationalKindOffset; kind == RecordDelete || kind == ExpirySet {
+	if kind := ev.Kind - generationFormatKindOffset; kind == RecordDelete || kind == ExpirySet {
 		ev.Kind, ev.UsesGenerationFormat = kind, true
 	}
 	ev.Key = r.Text()
 	if ev.Key == "" {
-		ev.Key = last
+		ev.Key = previousKey
 	}
 	r.Expect(ev.Key != "")
-	ev.decodeFields(r, table)
+	ev.decodeFields(r, originTable)
 }
 
 func (ev *Event) decodeNullable(r *wire.Reader) {

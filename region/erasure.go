@@ -29,16 +29,16 @@ const (
 // (a step) to that state; Join merges updates in any order. An Erasure is immutable, and nil stands for an unknown
 // erasure.
 type Erasure struct {
-	Stage           ErasureStage  `json:"stage"`
-	Subject                       // the keys and prefixes to erase; discarded once the records are deleted
-	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // an upper bound on the log entries that may contain the erased data; set only in StageAgingOut
-	StageFinishedIn []crdt.Origin `json:"finished,omitempty"` // the regions that have finished the current stage, each identified by its log; sorted
-	Matched         *MatchCounts  `json:"matched,omitempty"`  // how much data matched when the erasure was requested; nil if an older build has dropped the counts
+	Stage           ErasureStage        `json:"stage"`
+	Subject                             // the keys and prefixes to erase; discarded once the records are deleted
+	AffectedEntries crdt.Vector         `json:"traces,omitempty"`   // an upper bound on the log entries that may contain the erased data; set only in StageAgingOut
+	StageFinishedIn []crdt.Origin       `json:"finished,omitempty"` // the regions that have finished the current stage, each identified by its log; sorted
+	Matched         *ErasureMatchCounts `json:"matched,omitempty"`  // how much data matched when the erasure was requested; nil if an older build has dropped the counts
 }
 
-// MatchCounts counts the records and handles (unique names) that matched an erasure request, or its preview, in the
+// ErasureMatchCounts counts the records and handles (unique names) that matched an erasure request, or its preview, in the
 // region that received the request.
-type MatchCounts struct {
+type ErasureMatchCounts struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
@@ -48,11 +48,11 @@ type MatchCounts struct {
 }
 
 // Warning returns a human-readable warning if a prefix or key matched nothing, and otherwise "".
-func (m *MatchCounts) Warning() string {
+func (m *ErasureMatchCounts) Warning() string {
 	const advice = " in the region that received the request, which may lack the latest writes of others. Unless they were deleted before, check the spelling: a prefix ends with /."
 	switch {
 	case m == nil:
-	case *m == MatchCounts{}:
+	case *m == ErasureMatchCounts{}:
 		return "No record or handle matched" + advice
 	case m.Unmatched > 0:
 		return fmt.Sprintf("%d of the prefixes and keys matched nothing%s", m.Unmatched, advice)
@@ -63,9 +63,9 @@ func (m *MatchCounts) Warning() string {
 // InStage reports whether e is non-nil and in stage s.
 func (e *Erasure) InStage(s ErasureStage) bool { return e != nil && e.Stage == s }
 
-// FinishedBy reports whether the named region has recorded, in any of its logs, that it finished the current stage.
-func (e *Erasure) FinishedBy(name string) bool {
-	return slices.ContainsFunc(e.StageFinishedIn, func(log crdt.Origin) bool { return log.Region == name })
+// StageFinishedBy reports whether the named region has recorded, in any of its logs, that it finished the current stage.
+func (e *Erasure) StageFinishedBy(regionName string) bool {
+	return slices.ContainsFunc(e.StageFinishedIn, func(log crdt.Origin) bool { return log.Region == regionName })
 }
 
 // Join merges two replicas of an erasure's state. The later stage wins. Within one stage, the progress of both is
@@ -91,8 +91,8 @@ func (e *Erasure) Join(f *Erasure) *Erasure {
 	return both
 }
 
-// WithoutPinned returns a copy of e without the pinned prefixes and keys, which must not leave this region (I11).
-func (e *Erasure) WithoutPinned(pins Pins) *Erasure {
+// WithoutPinnedKeys returns a copy of e without the pinned prefixes and keys, which must not leave this region (I11).
+func (e *Erasure) WithoutPinnedKeys(pins Pins) *Erasure {
 	shared, isPinned := *e, func(key string) bool { return pins.IsPinned(Profile, key) }
 	shared.Prefixes, shared.Keys = slices.DeleteFunc(slices.Clone(e.Prefixes), isPinned), slices.DeleteFunc(slices.Clone(e.Keys), isPinned)
 	return &shared
@@ -118,11 +118,11 @@ func ParseErasure(text string) (*Erasure, error) {
 
 // ErasureStatus is the response of GET /erasures/{id}.
 type ErasureStatus struct {
-	ID       string       `json:"id"`
-	Status   string       `json:"status"`              // "waiting" or "done"
-	Stage    string       `json:"stage,omitempty"`     // "deleting" or "aging"; empty once the erasure is done
-	WaitsFor []string     `json:"waits_for,omitempty"` // the regions that delay the erasure
-	Detail   string       `json:"detail,omitempty"`    // a human-readable explanation of the status
-	Matched  *MatchCounts `json:"matched,omitempty"`   // nil if the counts are unknown
-	Warning  string       `json:"warning,omitempty"`
+	ID       string              `json:"id"`
+	Status   string              `json:"status"`              // "waiting" or "done"
+	Stage    string              `json:"stage,omitempty"`     // "deleting" or "aging"; empty once the erasure is done
+	WaitsFor []string            `json:"waits_for,omitempty"` // the regions that delay the erasure
+	Detail   string              `json:"detail,omitempty"`    // a human-readable explanation of the status
+	Matched  *ErasureMatchCounts `json:"matched,omitempty"`   // nil if the counts are unknown
+	Warning  string              `json:"warning,omitempty"`
 }

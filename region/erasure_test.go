@@ -53,7 +53,7 @@ func TestErasure_JoinLaws(t *testing.T) {
 	us, eu := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 2}
 	steps := []*region.Erasure{
 		nil,
-		{Stage: region.StageDeleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.MatchCounts{Records: 2}},
+		{Stage: region.StageDeleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.ErasureMatchCounts{Records: 2}},
 		{Stage: region.StageDeleting, Subject: region.Subject{Keys: []string{"k"}}, StageFinishedIn: []crdt.Origin{us}},
 		{Stage: region.StageAgingOut, AffectedEntries: crdt.Vector{us: 3}, StageFinishedIn: []crdt.Origin{eu}},
 		{Stage: region.StageAgingOut, AffectedEntries: crdt.Vector{us: 2, eu: 1}, StageFinishedIn: []crdt.Origin{us}},

@@ -12,7 +12,7 @@ var (
 	ErrUnknownOutcome       = errors.New("the outcome of the write is unknown")
 	ErrOverflow             = errors.New("the counter would pass 2^60")
 	ErrEditTooLarge         = errors.New("the edit is too large")
-	ErrLargeBatch           = errors.New("the batch does not fit into one entry")
+	ErrBatchTooLarge        = errors.New("the batch does not fit into one entry")
 	ErrNotFound             = errors.New("the record does not exist")
 	ErrIdempotencyKeyReused = errors.New("the idempotency key was used for another request")
 	ErrRejected             = errors.New("the database refused the write")

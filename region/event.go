@@ -31,8 +31,8 @@ const (
 	StockSet      Kind = 13 // raises the running totals of a stock counter to the values in Event.Stock
 )
 
-// generationalKindOffset is added to an event's encoded kind to signal that Event.UsesGenerationFormat is set.
-const generationalKindOffset = 5
+// generationFormatKindOffset is added to an event's encoded kind to signal that Event.UsesGenerationFormat is set.
+const generationFormatKindOffset = 5
 
 // Class returns the data class that events of kind k change, or 0 if k applies to several classes.
 func (k Kind) Class() Class {
@@ -90,7 +90,7 @@ type Event struct {
 func (ev *Event) Class() Class { return cmp.Or(ev.Kind.Class(), ev.RecordClass) }
 
 // appendFields encodes the kind-specific fields of ev, which follow the kind and the key.
-func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
+func (ev *Event) appendFields(b []byte, originTable []crdt.Origin) []byte {
 	switch ev.Kind {
 	case ProfilePut:
 		b = binary.AppendVarint(b, int64(ev.Stamp))
@@ -100,16 +100,16 @@ func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
 		b = binary.AppendUvarint(b, uint64(ev.PN.N))
 	case TagAdd, TagRemove:
 		b = wire.AppendString(b, ev.Member)
-		b = appendDots(b, ev.Dots, table)
+		b = appendDots(b, ev.Dots, originTable)
 	case PrefSet:
 		b = wire.AppendString(b, ev.Member)
 		b = ev.appendNullable(b)
 	case HandleSet, HandleReserve:
 		b = ev.appendNullable(b)
 	case TextSplice:
-		b = appendSplice(b, ev.Splice, table)
+		b = appendSplice(b, ev.Splice, originTable)
 	case RecordDelete:
-		b = ev.appendDeletion(b, table)
+		b = ev.appendDeletion(b, originTable)
 	case ExpirySet:
 		b = ev.appendNullable(append(b, byte(ev.RecordClass)))
 	case ErasureStep:
@@ -120,23 +120,23 @@ func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
 	return b
 }
 
-func (ev *Event) decodeFields(r *wire.Reader, table []crdt.Origin) {
+func (ev *Event) decodeFields(r *wire.Reader, originTable []crdt.Origin) {
 	switch ev.Kind {
 	case ProfilePut:
 		ev.Stamp, ev.Value = r.Stamp(), r.Text()
 	case CounterSet:
 		ev.PN = crdt.PN{P: r.Part(), N: r.Part()}
 	case TagAdd, TagRemove:
-		ev.Member, ev.Dots = r.Text(), r.Dots(table)
+		ev.Member, ev.Dots = r.Text(), r.Dots(originTable)
 	case PrefSet:
 		ev.Member = r.Text()
 		ev.decodeNullable(r)
 	case HandleSet, HandleReserve:
 		ev.decodeNullable(r)
 	case TextSplice:
-		ev.Splice = decodeSplice(r, table)
+		ev.Splice = decodeSplice(r, originTable)
 	case RecordDelete:
-		ev.decodeDeletion(r, table)
+		ev.decodeDeletion(r, originTable)
 	case ExpirySet:
 		ev.decodeExpiry(r)
 	case ErasureStep:

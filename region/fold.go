@@ -11,19 +11,19 @@ import (
 // NormalizeHandleName returns the canonical form of a handle (unique name). It applies Unicode NFC and removes
 // invisible characters, except those that affect rendering. Case and look-alike characters are preserved.
 func NormalizeHandleName(name string) string {
-	for folded := normalizeOnce(name); folded != name; folded = normalizeOnce(name) { // repeat until stable, because one pass can make further invisible characters removable
+	for folded := normalizeNameOnce(name); folded != name; folded = normalizeNameOnce(name) { // repeat until stable, because one pass can make further invisible characters removable
 		name = folded
 	}
 	return name
 }
 
-func normalizeOnce(name string) string {
+func normalizeNameOnce(name string) string {
 	if !strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return name
 	}
 	last := rune(0)
 	seen := strings.Map(func(r rune) rune {
-		if isInvisible(r) && (!affectsShaping(r) || last < firstHebrewRune) {
+		if isInvisible(r) && (!affectsGlyphShaping(r) || last < firstHebrewRune) {
 			return -1
 		}
 		last = r
@@ -44,8 +44,8 @@ func isInvisible(r rune) bool {
 // firstHebrewRune is the first code point after Latin, Greek and Cyrillic, which need no contextual glyph shaping.
 const firstHebrewRune = 0x590
 
-// affectsShaping reports whether r changes how adjacent characters are rendered, as in many emoji and in Persian.
-func affectsShaping(r rune) bool {
+// affectsGlyphShaping reports whether r changes how adjacent characters are rendered, as in many emoji and in Persian.
+func affectsGlyphShaping(r rune) bool {
 	const firstTag, lastTag = 0xE0020, 0xE007F // the tag characters used in flag emoji
 	return unicode.In(r, unicode.Join_Control, unicode.Variation_Selector) || r >= firstTag && r <= lastTag
 }

@@ -43,9 +43,9 @@ func (p Pins) With(more Pins) Pins {
 	return all
 }
 
-// MergeKeepingHomes returns the union of two sets of pins, but omits any newer pin that would move an already pinned
+// MergeWithoutMovingKeys returns the union of two sets of pins, but omits any newer pin that would move an already pinned
 // key to another region. A shorter prefix never moves a key, because the longest matching prefix wins.
-func (p Pins) MergeKeepingHomes(newer Pins) Pins {
+func (p Pins) MergeWithoutMovingKeys(newer Pins) Pins {
 	all := p.With(nil)
 	for prefix, home := range newer {
 		if _, present := p.Find(prefix); present == "" || present == home {
@@ -104,9 +104,9 @@ func (p Pins) IsPinned(class Class, key string) bool {
 	return home != "" && class.Pinnable()
 }
 
-// ErrPinnedPeerAck rejects a write that asks to wait for replication although its key is pinned to one region, and thus
+// ErrPeerAckOnPinnedKey rejects a write that asks to wait for replication although its key is pinned to one region, and thus
 // never replicated. Nothing was written.
-var ErrPinnedPeerAck = errors.New("no other region may store this key")
+var ErrPeerAckOnPinnedKey = errors.New("no other region may store this key")
 
 // PinnedError reports that a key is pinned to another region. Nothing was written.
 type PinnedError struct{ Prefix, Home string }

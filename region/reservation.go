@@ -63,6 +63,6 @@ func (h HandleState) Reservation(name string) *Reservation {
 	return &Reservation{name, h.ReservedFor, h.WrittenAt}
 }
 
-// ErrContended reports contention on a handle (unique name). Either an atomic batch lost its reservation before it
+// ErrHandleContended reports contention on a handle (unique name). Either an atomic batch lost its reservation before it
 // could commit, or a request repeatedly found the handle reserved. It wraps ErrUnavailable.
-var ErrContended = fmt.Errorf("%w: too many concurrent requests for the handle", ErrUnavailable)
+var ErrHandleContended = fmt.Errorf("%w: too many concurrent requests for the handle", ErrUnavailable)

@@ -17,16 +17,16 @@ type Status struct {
 	Head           HeadStatus     `json:"head"`
 	Recovery       RecoveryStatus `json:"recovery,omitzero"` // absent in the responses of older builds
 
-	Peers        []PeerStatus         `json:"peers"`
-	Links        []LinkStatus         `json:"links"`      // this region's connections to its peers' streams
-	BlockedOn    map[string]string    `json:"blocked_on"` // for each log, the dependency for which its next entry waits (I6)
-	Lag          map[string]LagStatus `json:"lag"`        // for each log, how far this region is behind its known head
-	Handles      HandleStatus         `json:"handles"`
-	GuardsOff    []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
-	StorageUsage []StorageUsage       `json:"space"`
-	GC           []JobStatus          `json:"gc,omitempty"`
-	Bootstrap    *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
-	Problems     []Problem            `json:"problems,omitempty"`
+	Peers          []PeerStatus         `json:"peers"`
+	Links          []LinkStatus         `json:"links"`      // this region's connections to its peers' streams
+	BlockedOn      map[string]string    `json:"blocked_on"` // for each log, the dependency for which its next entry waits (I6)
+	Lag            map[string]LagStatus `json:"lag"`        // for each log, how far this region is behind its known head
+	Handles        HandleStatus         `json:"handles"`
+	DisabledGuards []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
+	StorageUsage   []StorageUsage       `json:"space"`
+	GC             []JobStatus          `json:"gc,omitempty"`
+	Bootstrap      *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
+	Problems       []Problem            `json:"problems,omitempty"`
 }
 
 // Problem is a condition of a region or router that lasts until an operator acts. `pangea status` prints it, and fails.
@@ -56,7 +56,7 @@ type PeerStatus struct {
 	RegisteredForRetention bool    `json:"registered"` // log entries are retained until this peer has applied them (I4)
 	Reachable              bool    `json:"reachable"`
 	Ready                  bool    `json:"ready"`
-	LastReportSeconds      float64 `json:"last_report_seconds"` // the age of the latest report; -1 if the peer never reported
+	SecondsSinceLastReport float64 `json:"last_report_seconds"` // the age of the latest report; -1 if the peer never reported
 	StoredSeq              uint64  `json:"stored"`              // the last entry of this region's log that the peer has stored
 	AppliedSeq             uint64  `json:"applied"`
 	RetainedLogBytes       int64   `json:"held_bytes"` // the estimated size of the log entries retained for this peer
@@ -73,7 +73,7 @@ type LagStatus struct {
 	Entries           uint64  `json:"entries"`
 	Writes            uint64  `json:"writes"`
 	Seconds           float64 `json:"seconds"`
-	SecondsLeft       float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
+	SecondsToCatchUp  float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
 	OriginUnreachable bool    `json:"silent,omitempty"` // the log's region is unreachable, and Seconds is the time since the last contact
 	RelayPeer         string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
 }
@@ -104,10 +104,10 @@ type StorageUsage struct {
 
 // JobStatus is the state of a garbage collection job after its latest step.
 type JobStatus struct {
-	Name          string  `json:"name"`
-	Backlog       int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
-	OldestSeconds float64 `json:"oldest_seconds"`      // how long the oldest backlog item has been garbage; 0 without a backlog
-	WaitsFor      string  `json:"waits_for,omitempty"` // a human-readable description of what blocks the job
+	Name              string  `json:"name"`
+	Backlog           int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
+	BacklogAgeSeconds float64 `json:"oldest_seconds"`      // how long the oldest backlog item has been garbage; 0 without a backlog
+	WaitsFor          string  `json:"waits_for,omitempty"` // a human-readable description of what blocks the job
 }
 
 // RecoveryStatus is the state of a region's recovery. Package recovery defines the values.

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// MaxUnitsPerWrite is the maximum number of stock units that one write may add, take or release.
-const MaxUnitsPerWrite = 1_000_000_000_000
+// MaxStockUnitsPerWrite is the maximum number of stock units that one write may add, take or release.
+const MaxStockUnitsPerWrite = 1_000_000_000_000
 
 // EscrowAccount is the account from which a region's database sells stock without coordination (I18).
 type EscrowAccount struct {

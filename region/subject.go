@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// MaxSubjectPatterns is the maximum number of prefixes and keys in one erasure.
-const MaxSubjectPatterns = 1000
+// MaxPatternsPerErasure is the maximum number of prefixes and keys in one erasure.
+const MaxPatternsPerErasure = 1000
 
 // Subject selects the data that an erasure removes, typically that of one person:
 //
@@ -62,7 +62,7 @@ func (s Subject) KeyRanges() ErasureRanges {
 	return ErasureRanges{disjointKeyRanges(s.Prefixes, s.Keys), disjointKeyRanges(s.Prefixes, nil), disjointKeyRanges(s.Prefixes, persons)}
 }
 
-func disjointKeyRanges(prefixes, keys []string) (apart []KeyRange) {
+func disjointKeyRanges(prefixes, keys []string) (disjoint []KeyRange) {
 	var all []KeyRange
 	for _, prefix := range prefixes {
 		all = append(all, KeyRange{prefix, prefixEnd(prefix)})
@@ -72,11 +72,11 @@ func disjointKeyRanges(prefixes, keys []string) (apart []KeyRange) {
 	}
 	slices.SortFunc(all, func(a, b KeyRange) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.Below, a.Below)) })
 	for _, s := range all {
-		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // skip a range that is nested in the previous one
-			apart = append(apart, s)
+		if len(disjoint) == 0 || disjoint[len(disjoint)-1].Below <= s.From { // skip a range that is nested in the previous one
+			disjoint = append(disjoint, s)
 		}
 	}
-	return apart
+	return disjoint
 }
 
 // ErasureMatch is a record or handle that matches an erasure and still has rows in the database.

@@ -66,7 +66,7 @@ func parseClaimOrReleaseOp(text []byte) string {
 // hasClaimThatPreventsDuplicates reports whether an atomic batch can safely be retried in another region. The batch
 // must claim a unique name and not otherwise write it, so that a second execution finds the name taken. The client must
 // not have set X-Only-Region.
-func (f *proxyRequest) hasDeduplicatingClaim() bool {
+func (f *proxyRequest) hasClaimThatPreventsDuplicates() bool {
 	if f.atomic != atomicBatch || f.clientRestrictsRegion() {
 		return false
 	}
@@ -121,24 +121,24 @@ type batchLineProblem struct {
 
 // findPinnedKeyProblems returns error responses for up to two writes of a batch. One is for the first key that is
 // pinned to a region, and one for the first key pinned to a different region. Unused results are zero.
-func (f *proxyRequest) findPinnedKeyProblems() (first, other batchLineProblem) {
+func (f *proxyRequest) findPinnedKeyProblems() (firstPinned, pinnedToSecondRegion batchLineProblem) {
 	n := 0
 	f.anyBodyLineMatches(func(text []byte) bool {
 		n++
 		key, _ := api.BatchLineKey(text)
 		prefix, home := f.Pins().Find(key)
-		if home == "" || home == first.Home || parseClaimOrReleaseOp(text) != "" {
+		if home == "" || home == firstPinned.Home || parseClaimOrReleaseOp(text) != "" {
 			return false
 		}
 		var line struct{ ID string }
 		_ = json.Unmarshal(text, &line) // best effort: the id only labels the error response
 		p := batchLineProblem{pinnedKeyProblem(prefix, home), n, line.ID}
-		if first.Home == "" {
-			first = p
+		if firstPinned.Home == "" {
+			firstPinned = p
 			return false
 		}
-		other = p
+		pinnedToSecondRegion = p
 		return true
 	})
-	return first, other
+	return firstPinned, pinnedToSecondRegion
 }

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	maxBodyBytes  = data.MaxEditBytes // the largest body of any single write, which is a text edit
+	maxBodyBytes  = data.MaxTextEditBytes // the largest body of any single write, which is a text edit
 	maxBatchBytes = 8 << 20
 )
 

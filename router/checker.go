@@ -86,7 +86,7 @@ func (p *healthChecker) check(ctx context.Context) (suspect bool) {
 }
 
 func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
-	limited, cancel := dial.WithSoftTimeout(ctx, p.timeout)
+	limited, cancel := dial.WithLoadTolerantTimeout(ctx, p.timeout)
 	defer cancel()
 	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.regionIndex].addr)
 	switch {

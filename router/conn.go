@@ -27,7 +27,7 @@ type conn struct {
 	writeErr         error          // the error that interrupted writing the request
 	sawEOF           bool           // Read has returned io.EOF
 	pendingEOF       bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
-	format           format.Version // the data format version that the region advertised on this connection; 0 if unknown
+	formatVersion    format.Version // the data format version that the region advertised on this connection; 0 if unknown
 	idleSince        time.Time
 }
 
@@ -53,13 +53,13 @@ func (c *conn) Close() error { return c.socket.Close() }
 
 // sendIfUsable writes request, or returns false if the region has closed the connection or sent unexpected data. It
 // checks before writing, because after a failed write it is unknown whether the request took effect.
-func (c *conn) sendIfUsable(request []byte) (quiet bool) {
+func (c *conn) sendIfUsable(request []byte) (usable bool) {
 	if c.Conn == c.socket {
-		quiet, c.writeErr = c.socket.SendAndWait(request)
-	} else if quiet = c.socket.NothingToRead() && !c.pendingEOF && !trust.HasStaleCertificates(c.Conn); quiet {
+		usable, c.writeErr = c.socket.SendAndWait(request)
+	} else if usable = c.socket.NothingToRead() && !c.pendingEOF && !trust.HasStaleCertificates(c.Conn); usable {
 		_, c.writeErr = c.Write(request)
 	}
-	return quiet
+	return usable
 }
 
 // abortRoundTrip aborts the round trip in progress by moving its deadline into the past.

@@ -10,8 +10,8 @@ import (
 
 // useTLS makes the pool connect with the given TLS dialer. It also limits concurrent handshakes, allowing more for a
 // distant region. A handshake costs as much CPU as dozens of requests, so thousands at once would cause timeouts.
-func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
-	u.dial, u.dialSlots, u.maxDialCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
+func (u *upstream) useTLS(dial trust.Dial, rtt time.Duration) {
+	u.dial, u.dialSlots, u.maxDialCooldown = dial, make(chan struct{}, 2+rtt.Milliseconds()), maxHandshakeCooldown
 }
 
 // maxHandshakeCooldown caps the pause after each TLS handshake. The pause grows with the handshake's duration, so that
@@ -19,10 +19,10 @@ func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
 const maxHandshakeCooldown = 100 * time.Millisecond
 
 // acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.
-func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
+func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, error) {
 	var late <-chan time.Time
 	for {
-		if c, err := u.beginRoundTrip(nil, deadline, safe); c != nil || err != nil {
+		if c, err := u.beginRoundTrip(nil, deadline, safeToRetry); c != nil || err != nil {
 			return c, err
 		}
 		if late == nil {
@@ -30,7 +30,7 @@ func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
 		}
 		select {
 		case u.dialSlots <- struct{}{}:
-			return u.dialConn(deadline, safe)
+			return u.dialConn(deadline, safeToRetry)
 		case <-u.connFreed:
 		case <-late:
 			return nil, errOverloaded
@@ -40,7 +40,7 @@ func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
 
 // dialConn opens a connection and begins a round trip on it. The caller must have acquired the semaphore dialSlots.
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
-func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
+func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error) {
 	defer func(begun time.Time) {
 		time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots })
 	}(time.Now())
@@ -50,7 +50,7 @@ func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	c, err := u.beginRoundTrip(newConn(dialed), deadline, safe)
+	c, err := u.beginRoundTrip(newConn(dialed), deadline, safeToRetry)
 	if err != nil {
 		dialed.Close()
 	}
@@ -59,7 +59,7 @@ func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
 
 // beginRoundTrip prepares the connection c for one request and response. If c is nil, it takes an idle connection from
 // the pool, and returns nil if there is none.
-func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safe bool) (*conn, error) {
+func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safeToRetry bool) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.unreachable {
@@ -72,7 +72,7 @@ func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safe bool) (*conn
 		u.idle = slices.Delete(u.idle, last, last+1)
 	}
 	if c != nil {
-		c.requestRetryable, c.roundTripAborted = safe, false
+		c.requestRetryable, c.roundTripAborted = safeToRetry, false
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil

@@ -34,9 +34,9 @@ var (
 	errCredentialsInvalid   = errors.New("the credentials are no longer valid")
 )
 
-// admitFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
+// admitChangeFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
 // and returns false.
-func (f *proxyRequest) admitFeed() bool {
+func (f *proxyRequest) admitChangeFeed() bool {
 	switch {
 	case !f.req.Request.Header.IsHTTP11():
 		refuse(f.req, refusal{400, "malformed", "Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1."})
@@ -98,23 +98,23 @@ func (p *feedBody) WriteTo(w io.Writer) (int64, error) {
 
 // copyEvents forwards events from the current region to w. It returns the reason why the region's stream ended, and any
 // error of writing to w.
-func (p *feedBody) copyEvents(w io.Writer) (why, err error) {
+func (p *feedBody) copyEvents(w io.Writer) (endReason, err error) {
 	a := p.source
-	for a.idleTimeout = feedIdleTimeout; why == nil; {
-		why = a.readNextPart()
+	for a.idleTimeout = feedIdleTimeout; endReason == nil; {
+		endReason = a.readNextPart()
 		if end := bytes.LastIndex(a.bufferedBody, []byte("\n\n")); end >= 0 {
 			whole := a.bufferedBody[:end+2]
 			if _, err := w.Write(whole); err != nil {
-				return why, err
+				return endReason, err
 			}
 			p.lastEventID = append(p.lastEventID[:0], lastEventID(whole)...)
 			a.bufferedBody = a.buffer[:copy(a.buffer, a.bufferedBody[len(whole):])]
 		}
-		if why == nil {
-			why = p.recheckAuthAndRegion()
+		if endReason == nil {
+			endReason = p.recheckAuthAndRegion()
 		}
 	}
-	return why, nil
+	return endReason, nil
 }
 
 // lastEventID returns the id of the last event in events. Regions give every event an id.

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// errOlderBuild means that a request was not sent, because the region's build would misinterpret it.
-var errOlderBuild = errors.New("runs an older build")
+// errRegionBuildTooOld means that a request was not sent, because the region's build would misinterpret it.
+var errRegionBuildTooOld = errors.New("runs an older build")
 
 func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 	_, unknown := f.requiredFormat()
@@ -29,7 +29,7 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 
 // requiredFormat returns the data format version that a region must support to serve this request. It also describes
 // that version's features, for error messages.
-func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
+func (f *proxyRequest) requiredFormat() (version format.Version, features string) {
 	switch {
 	case request.IsErasurePath(f.path):
 		return format.Erasure, "erasures"
@@ -41,38 +41,38 @@ func (f *proxyRequest) requiredFormat() (version format.Version, what string) {
 	return format.Deletion, "deletions, X-Expires or If-Match"
 }
 
-// checkFormatSupported returns errOlderBuild if the region is too old for the request. It asks the region once per
+// checkFormatSupported returns errRegionBuildTooOld if the region is too old for the request. It asks the region once per
 // connection, because a downgrade restarts the region and closes its connections. Behind a proxy that keeps connections
 // open, the health checks detect the downgrade instead.
 func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 	needs, _ := f.requiredFormat()
-	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.formatVersion.Load())) >= needs {
+	if f.readOnly && needs < format.Erasure || min(c.formatVersion, format.Version(u.formatVersion.Load())) >= needs {
 		return nil
 	}
-	byHead := needs > format.Deletion || f.headersNeedDeletionFormat()
-	if !byHead && !f.batchMayNeedDeletionFormat() {
+	byHead := needs > format.Deletion || f.needsDeleteOrExpirySupport()
+	if !byHead && !f.batchMayNeedDeleteOrExpirySupport() {
 		return nil
 	}
-	if err := u.queryFormat(c, f.deadline); err != nil {
+	if err := u.queryFormatVersion(c, f.deadline); err != nil {
 		return err
 	}
-	if c.format < needs && (byHead || f.anyBodyLineMatches(lineNeedsDeletionFormat)) {
-		return errOlderBuild
+	if c.formatVersion < needs && (byHead || f.anyBodyLineMatches(lineNeedsDeleteOrExpirySupport)) {
+		return errRegionBuildTooOld
 	}
 	return nil
 }
 
-// headersNeedDeletionFormat reports whether the request deletes a record or has X-Expires or If-Match. Regions older
+// needsDeleteOrExpirySupport reports whether the request deletes a record or has X-Expires or If-Match. Regions older
 // than format.Deletion do not support these.
-func (f *proxyRequest) headersNeedDeletionFormat() bool {
+func (f *proxyRequest) needsDeleteOrExpirySupport() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
 }
 
-// batchMayNeedDeletionFormat reports whether a batch might contain a deletion, an expiry or an if_match condition. It
+// batchMayNeedDeleteOrExpirySupport reports whether a batch might contain a deletion, an expiry or an if_match condition. It
 // is a cheap substring search with false positives, which avoids parsing most batches.
-func (f *proxyRequest) batchMayNeedDeletionFormat() bool {
+func (f *proxyRequest) batchMayNeedDeleteOrExpirySupport() bool {
 	if f.path != "/batch" {
 		return false
 	}
@@ -80,9 +80,9 @@ func (f *proxyRequest) batchMayNeedDeletionFormat() bool {
 	return len(f.req.Request.Header.ContentEncoding()) > 0 || has(`.delete"`) || has(`xpires"`) || has(`_match"`) || has(`\u`)
 }
 
-// lineNeedsDeletionFormat reports whether one write of a batch is a deletion, or has an expiry or an if_match
+// lineNeedsDeleteOrExpirySupport reports whether one write of a batch is a deletion, or has an expiry or an if_match
 // condition. It returns false for invalid JSON, which every build refuses.
-func lineNeedsDeletionFormat(text []byte) bool {
+func lineNeedsDeleteOrExpirySupport(text []byte) bool {
 	var members map[string]json.RawMessage
 	var op string
 	_ = json.Unmarshal(text, &members)
@@ -90,9 +90,9 @@ func lineNeedsDeletionFormat(text []byte) bool {
 	return strings.HasSuffix(op, ".delete") || members["expires"] != nil || members["if_match"] != nil
 }
 
-// queryFormat asks the region for its data format version with GET /healthz, and stores the version in the connection.
-func (u *upstream) queryFormat(c *conn, deadline time.Time) error {
-	safe := c.requestRetryable
+// queryFormatVersion asks the region for its data format version with GET /healthz, and stores the version in the connection.
+func (u *upstream) queryFormatVersion(c *conn, deadline time.Time) error {
+	safeToRetry := c.requestRetryable
 	if _, err := u.beginRoundTrip(c, deadline, true); err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (u *upstream) queryFormat(c *conn, deadline time.Time) error {
 	case resp.ConnectionClose() || c.reader.Buffered() > 0:
 		return errConnClosed
 	}
-	c.format = request.ParseFormat(string(resp.Header.Peek(request.FormatHeader)))
-	_, err := u.beginRoundTrip(c, deadline, safe)
+	c.formatVersion = request.ParseFormat(string(resp.Header.Peek(request.FormatHeader)))
+	_, err := u.beginRoundTrip(c, deadline, safeToRetry)
 	return err
 }

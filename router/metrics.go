@@ -21,13 +21,13 @@ const (
 )
 
 // rerouteReason returns why clients are switched between the regions with the given indexes.
-func rerouteReason(from, to int, was candidateRegion) string {
+func rerouteReason(from, to int, previous candidateRegion) string {
 	switch {
-	case !was.ready:
+	case !previous.ready:
 		return rerouteFailover
-	case was.heldDown:
+	case previous.avoidedForLag:
 		return rerouteAborted
-	case was.drained:
+	case previous.drained:
 		return rerouteForDrain
 	case to < from:
 		return rerouteFailback
@@ -132,10 +132,10 @@ func (w *regionTable) registerGauges(factory promauto.Factory) {
 
 // observeResponse counts a response of the region at index target, or of the router itself if target is -1. Status 0
 // means that the client disconnected first.
-func (m *metrics) observeResponse(target, status int, took time.Duration) {
-	if target < 0 {
-		target = len(m.requests) - 1
+func (m *metrics) observeResponse(regionIndex, status int, took time.Duration) {
+	if regionIndex < 0 {
+		regionIndex = len(m.requests) - 1
 	}
-	m.requests[target][min(status/100, numStatusClasses-1)].Inc()
+	m.requests[regionIndex][min(status/100, numStatusClasses-1)].Inc()
 	m.latency.Observe(took.Seconds())
 }

@@ -107,7 +107,7 @@ func TestMove_IsCalledOffWhenTheNearerRegionIsBehind(t *testing.T) {
 	}
 	usLog.apply(t, "eu=9")
 	s.router.table.mu.Lock()
-	s.router.table.regions[0].heldDownUntil = s.router.table.regions[0].lastCheck // the hold is over
+	s.router.table.regions[0].avoidedForLagUntil = s.router.table.regions[0].lastCheck // the hold is over
 	s.router.table.mu.Unlock()
 	s.until("us is current", func() bool { return s.current() == "us" })
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")

@@ -49,11 +49,11 @@ func appendHeaderField[T string | []byte](b []byte, name, value T) []byte {
 
 // raiseMinVector merges the version vector v into the client's X-Min-Version-Vector. It returns "" if there is nothing
 // to merge or the header is invalid.
-func raiseMinVector(own []byte, v crdt.Vector) string {
+func raiseMinVector(clientHeader []byte, v crdt.Vector) string {
 	if v == nil {
 		return ""
 	}
-	raised, err := crdt.ParseVector(string(own))
+	raised, err := crdt.ParseVector(string(clientHeader))
 	if err != nil {
 		return ""
 	}

@@ -20,15 +20,15 @@ import (
 
 // findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
 // the region's name, or "" for both. It returns an error if the key cannot be unescaped.
-func findPinnedPrefix(pins data.Pins, path string) (prefix, name string, err error) {
+func findPinnedPrefix(pins data.Pins, path string) (prefix, homeRegion string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
 		return "", "", nil // these routes have no key that could be pinned to a region
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
-	prefix, name = pins.Find(key)
-	return prefix, name, err
+	prefix, homeRegion = pins.Find(key)
+	return prefix, homeRegion, err
 }
 
 // routesByPathTemplate returns the route patterns of the OpenAPI description. Each is indexed by its path with "{}" in

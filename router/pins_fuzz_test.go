@@ -64,7 +64,7 @@ func mayLeave(f *proxyRequest) bool {
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = parseAtomicity(head.RequestURI())
 	}
-	f.commitsAtMostOnce = f.hasDeduplicatingClaim()
+	f.commitsAtMostOnce = f.hasClaimThatPreventsDuplicates()
 	return strings.HasPrefix(f.path, "/") && f.checkPathKeyResidency() && f.checkAtomicBatchResidency() && len(f.triedRegions) == 0 && !f.bodyHasPinnedKey() && !f.listsPinnedKeys("us")
 }
 

@@ -27,7 +27,7 @@ func (p *healthChecker) refreshPinnedPrefixes(ctx context.Context, digest string
 	if digest == w.topology.Pins.Digest() {
 		reported.Pins = w.topology.Pins
 	} else if digest != "" {
-		ctx, cancel := dial.WithSoftTimeout(ctx, w.cfg.Timeout)
+		ctx, cancel := dial.WithLoadTolerantTimeout(ctx, w.cfg.Timeout)
 		defer cancel()
 		resp, body, err := request.Request{Method: http.MethodGet, Path: "/world"}.Send(ctx, &p.client, "http://"+w.regions[p.regionIndex].addr)
 		if err != nil {
@@ -51,7 +51,7 @@ func (w *regionTable) mergePinnedPrefixes() {
 	for _, r := range w.regions {
 		upheld := maps.Clone(r.pinnedPrefixes)
 		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.PinsToRemove[prefix] == home && home != r.name })
-		all = all.MergeKeepingHomes(upheld)
+		all = all.MergeWithoutMovingKeys(upheld)
 	}
-	w.pinnedPrefixes.Store(new(all.MergeKeepingHomes(w.topology.Pins)))
+	w.pinnedPrefixes.Store(new(all.MergeWithoutMovingKeys(w.topology.Pins)))
 }

@@ -9,10 +9,10 @@ import (
 
 // candidateRegion holds the properties of a region on which the routing choice depends.
 type candidateRegion struct {
-	ready        bool
-	heldDown     bool // the region is temporarily avoided because of replication lag
-	drained      bool
-	effectiveRTT time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
+	ready         bool
+	avoidedForLag bool // the region is temporarily avoided because of replication lag
+	drained       bool
+	effectiveRTT  time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
 }
 
 // chooseRegion returns the index of the nearest ready region that has not been tried, or -1. Drained regions rank below
@@ -36,7 +36,7 @@ func (v candidateRegion) betterThan(than candidateRegion) bool {
 
 func (v candidateRegion) rank() int {
 	switch {
-	case v.heldDown:
+	case v.avoidedForLag:
 		return 2
 	case v.drained:
 		return 1
@@ -55,16 +55,16 @@ const (
 )
 
 // smoothRTT returns the moving average of the round-trip time after one more sample, as in RFC 6298.
-func smoothRTT(before, next time.Duration) time.Duration {
-	if before == 0 {
-		return next
+func smoothRTT(average, sample time.Duration) time.Duration {
+	if average == 0 {
+		return sample
 	}
-	return before + (next-before)/8
+	return average + (sample-average)/8
 }
 
 // hysteresisMargin returns how much nearer than the current region another region must be before clients move. This
 // prevents flapping between two equally distant regions.
-func hysteresisMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
+func hysteresisMargin(rtt time.Duration) time.Duration { return rtt/4 + 5*time.Millisecond }
 
 // attemptOutcome is how one attempt at one region ended. The values are ordered by priority: after several attempts,
 // the client gets the result with the greatest value.
@@ -91,16 +91,16 @@ func (o attemptOutcome) String() string { return outcomeNames[o] }
 
 // mayRetry reports whether a request may be sent to another region after the given outcome. An error response is
 // retried only once, because its cause often affects all regions.
-func mayRetry(o attemptOutcome, safe bool, errorResponses int) bool {
+func mayRetry(o attemptOutcome, safeToRetry bool, errorResponses int) bool {
 	switch o {
 	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
 		return true
 	case outcomeNotCaughtUp, outcomeUnavailable, outcomeEscrowUnavailable:
 		return errorResponses == 0
 	case outcomeGatewayTimeout:
-		return safe && errorResponses == 0
+		return safeToRetry && errorResponses == 0
 	case outcomeConnBroken:
-		return safe
+		return safeToRetry
 	}
 	return false
 }

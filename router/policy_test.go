@@ -6,7 +6,7 @@ import (
 )
 
 func TestChoose(t *testing.T) {
-	up, down, held := candidateRegion{ready: true}, candidateRegion{}, candidateRegion{ready: true, heldDown: true}
+	up, down, held := candidateRegion{ready: true}, candidateRegion{}, candidateRegion{ready: true, avoidedForLag: true}
 	drained := candidateRegion{ready: true, drained: true}
 	far, near := candidateRegion{ready: true, effectiveRTT: 9}, candidateRegion{ready: true, effectiveRTT: 2}
 	for name, c := range map[string]struct {
@@ -23,16 +23,16 @@ func TestChoose(t *testing.T) {
 		"tried is passed over":         {[]candidateRegion{up, up, up}, []int{0}, 1},
 		"tried twice":                  {[]candidateRegion{up, up, up}, []int{1, 0}, 2},
 		"held after the tried":         {[]candidateRegion{up, held, down}, []int{0}, 1},
-		"down and held is down":        {[]candidateRegion{{heldDown: true}, down}, nil, -1},
+		"down and held is down":        {[]candidateRegion{{avoidedForLag: true}, down}, nil, -1},
 		"none ready":                   {[]candidateRegion{down, down, down}, nil, -1},
 		"none left":                    {[]candidateRegion{up, down, down}, []int{0}, -1},
 		"nearest by cost":              {[]candidateRegion{far, near, up}, []int{2}, 1},
-		"held, however near":           {[]candidateRegion{far, {ready: true, heldDown: true, effectiveRTT: 1}}, nil, 0},
-		"nearest by cost of the held":  {[]candidateRegion{held, {ready: true, heldDown: true, effectiveRTT: -1}}, nil, 1},
+		"held, however near":           {[]candidateRegion{far, {ready: true, avoidedForLag: true, effectiveRTT: 1}}, nil, 0},
+		"nearest by cost of the held":  {[]candidateRegion{held, {ready: true, avoidedForLag: true, effectiveRTT: -1}}, nil, 1},
 		"not the drained":              {[]candidateRegion{drained, far, near}, nil, 2},
 		"drained rather than held":     {[]candidateRegion{held, drained, down}, nil, 1},
 		"drained rather than none":     {[]candidateRegion{drained, down, down}, nil, 0},
-		"drained and held comes last":  {[]candidateRegion{{ready: true, drained: true, heldDown: true}, drained, down}, nil, 1},
+		"drained and held comes last":  {[]candidateRegion{{ready: true, drained: true, avoidedForLag: true}, drained, down}, nil, 1},
 		"a world of no other region":   {[]candidateRegion{up}, nil, 0},
 		"a world before its first day": {nil, nil, -1},
 	} {

@@ -25,7 +25,7 @@ type proxyRequest struct {
 	commitsAtMostOnce   bool          // the write commits at most once, even if it is sent to several regions
 	deadline            time.Time     // the time by which the response must begin
 	responseIdleTimeout time.Duration // the longest pause allowed while the region sends the body; a large batch pauses for each commit
-	preferredWait       time.Duration // the duration from the client's Prefer: wait header
+	clientRequestedWait time.Duration // the duration from the client's Prefer: wait header
 	preferredRegion     string        // the region to try next, if it is ready
 	triedRegions        []int         // the indexes of the regions that were tried or are excluded
 	errorResponseCount  int           // the number of ready regions that responded with an error
@@ -49,7 +49,7 @@ func (f *proxyRequest) proxy() {
 		f.serveFeedAuthTicket()
 		return
 	}
-	if !f.checkPathKeyResidency() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
+	if !f.checkPathKeyResidency() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitChangeFeed() {
 		return
 	}
 	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen inventory, so do not fail over
@@ -69,16 +69,16 @@ func (f *proxyRequest) proxy() {
 		f.atomic = parseAtomicity(f.req.Request.Header.RequestURI())
 	}
 	if f.checkAtomicBatchResidency() {
-		f.commitsAtMostOnce = f.hasDeduplicatingClaim()
+		f.commitsAtMostOnce = f.hasClaimThatPreventsDuplicates()
 		f.dispatch()
 	}
 }
 
 // dispatch sends the fully read request to a region, and responds to the client.
 func (f *proxyRequest) dispatch() {
-	f.preferredWait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
+	f.clientRequestedWait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
 	f.startedAt = time.Now() // the time that the client took to send the body does not count
-	f.deadline, f.responseIdleTimeout = f.startedAt.Add(f.cfg.Timeout+f.preferredWait), 3*f.cfg.Timeout+f.preferredWait
+	f.deadline, f.responseIdleTimeout = f.startedAt.Add(f.cfg.Timeout+f.clientRequestedWait), 3*f.cfg.Timeout+f.clientRequestedWait
 	if a := f.tryRegions(); a != nil {
 		f.respond(a)
 	} else {
@@ -93,7 +93,7 @@ const disconnectCheckThreshold = 100 * time.Millisecond
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *proxyRequest) finish() {
 	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
-	if took > disconnectCheckThreshold && !f.streaming && httpserver.ClientGone(f.req) {
+	if took > disconnectCheckThreshold && !f.streaming && httpserver.ClientDisconnected(f.req) {
 		status = 0
 	}
 	f.traceResponse(status)
@@ -139,12 +139,12 @@ func (f *proxyRequest) tryRegions() *response {
 
 // minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which
 // turns a definite refusal into an unknown outcome.
-func (f *proxyRequest) minTimeForRetry(ended attemptOutcome) time.Duration {
+func (f *proxyRequest) minTimeForRetry(lastOutcome attemptOutcome) time.Duration {
 	switch {
-	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.upstreamOverloaded) && !f.readOnly:
+	case (lastOutcome == outcomeUnavailable || lastOutcome == outcomeNotSent && f.upstreamOverloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
-	case ended == outcomeEscrowUnavailable: // the next region may also have to wait for stock units from its peers
-		return f.cfg.Timeout*2/3 + f.preferredWait
+	case lastOutcome == outcomeEscrowUnavailable: // the next region may also have to wait for stock units from its peers
+		return f.cfg.Timeout*2/3 + f.clientRequestedWait
 	}
 	return 0
 }

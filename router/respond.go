@@ -42,13 +42,13 @@ func (f *proxyRequest) notSentRefusal() refusal {
 	return f.noRegionRefusal()
 }
 
-func unknownOutcomeRefusal(region string, safe bool) refusal {
-	return refusal{504, "unknown-outcome", "Region " + region + " did not respond in time, or its response was lost. " + retryAdvice(safe)}
+func unknownOutcomeRefusal(region string, safeToRetry bool) refusal {
+	return refusal{504, "unknown-outcome", "Region " + region + " did not respond in time, or its response was lost. " + retryAdvice(safeToRetry)}
 }
 
 // retryAdvice returns the advice for a client whose request has an unknown outcome.
-func retryAdvice(safe bool) string {
-	if safe {
+func retryAdvice(safeToRetry bool) string {
+	if safeToRetry {
 		return "It was only a read: repeat it."
 	}
 	return "The request may or may not have had its effect: read the state before you repeat it."

@@ -137,9 +137,9 @@ func (a *response) release() {
 }
 
 // releaseConn returns the connection to its pool. The connection is reused only if the body was read completely.
-func (a *response) releaseConn(whole bool) {
+func (a *response) releaseConn(bodyFullyRead bool) {
 	if a.conn != nil {
-		a.upstream.releaseConn(a.conn, whole && !a.resp.ConnectionClose())
+		a.upstream.releaseConn(a.conn, bodyFullyRead && !a.resp.ConnectionClose())
 		a.conn = nil
 	}
 }
@@ -147,7 +147,7 @@ func (a *response) releaseConn(whole bool) {
 // outcomeOfError returns the outcome of an attempt that failed with err and has no response.
 func outcomeOfError(err error) attemptOutcome {
 	switch {
-	case errors.Is(err, errOlderBuild):
+	case errors.Is(err, errRegionBuildTooOld):
 		return outcomeOlderBuild
 	case errors.As(err, new(notSentError)), trust.IsCertRejected(err):
 		return outcomeNotSent

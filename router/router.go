@@ -117,14 +117,14 @@ func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 	return html && (req.IsGet() || req.IsHead())
 }
 
-func (f *proxyRequest) route(console bool) {
+func (f *proxyRequest) route(isConsole bool) {
 	defer f.recoverPanic(f.req, f.trace)
 	path := f.path
-	own := console || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
+	own := isConsole || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
 	switch {
 	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateLocalRouteRequest(f.req):
 	case !own:
-		if stale := f.wakeCheckers(); stale || !f.serveCachedReadiness() {
+		if stale := f.wakeHealthCheckersIfIdle(); stale || !f.serveCachedReadiness() {
 			f.proxy()
 		}
 	case strings.HasPrefix(path, drainPath):
@@ -137,9 +137,9 @@ func (f *proxyRequest) route(console bool) {
 	}
 }
 
-// wakeCheckers triggers immediate health checks if this is the first request after an idle period, during which checks
+// wakeHealthCheckersIfIdle triggers immediate health checks if this is the first request after an idle period, during which checks
 // are infrequent. It reports whether it did.
-func (f *proxyRequest) wakeCheckers() bool {
+func (f *proxyRequest) wakeHealthCheckersIfIdle() bool {
 	if !f.table.recordRequest(f.startedAt) {
 		return false
 	}

@@ -11,7 +11,7 @@ import (
 var us, eu, ap = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 1}, crdt.Origin{Region: "ap", Epoch: 1}
 
 func TestSeen_LateResponseOpensTheDemandAgain(t *testing.T) {
-	s := seenVectors{}
+	s := clientSeenVectors{}
 	s.record("eu", crdt.Vector{eu: 5}) // clients are at eu
 	if got := s.requiredFor("us").String(); got != "eu=5" {
 		t.Fatalf("moving to us demands %q, want eu=5", got)
@@ -62,7 +62,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 		}
 		origins := []crdt.Origin{us, eu, ap}
 		applied := []crdt.Vector{{}, {}, {}}
-		s, delivered, current := seenVectors{}, crdt.Vector{}, 0
+		s, delivered, current := clientSeenVectors{}, crdt.Vector{}, 0
 		var pending []*pendingRequest
 		t.Repeat(map[string]func(*rapid.T){
 			"write": func(t *rapid.T) {

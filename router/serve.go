@@ -51,19 +51,19 @@ type server struct {
 
 // switchTo checks each region once, and then directs new requests to the router r. The health checks continue until
 // checksCtx ends, or until r has been replaced and is idle.
-func (s *server) switchTo(ctx, open context.Context, r *Router) {
+func (s *server) switchTo(ctx, checksCtx context.Context, r *Router) {
 	previous := s.current
 	if previous != nil {
 		r.table.inheritState(previous.table)
 	}
 	r.checkAllRegions(ctx)
-	open, r.stopChecks = context.WithCancel(open)
+	checksCtx, r.stopChecks = context.WithCancel(checksCtx)
 	ctx, r.stopStreams = context.WithCancel(ctx)
 	r.setFeedContext(ctx)
 	r.loopbackOnly = s.loopbackOnly
 	r.refCount.Store(1)
-	s.group.Go(func() error { r.runCheckers(open); return nil })
-	s.group.Go(func() error { return r.cfg.Trust.WatchCredentialFiles(open) })
+	s.group.Go(func() error { r.runCheckers(checksCtx); return nil })
+	s.group.Go(func() error { return r.cfg.Trust.WatchCredentialFiles(checksCtx) })
 	if r.cfg.Console != nil {
 		s.group.Go(func() error { return r.cfg.Console.Run(ctx) })
 	}
@@ -125,7 +125,7 @@ func (r *Router) runCheckers(ctx context.Context) {
 }
 
 // serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
-func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
+func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, onStopped func()) error {
 	server := httpserver.Server{
 		Handler: s.handle, WrapConn: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
 		ErrorHandler: func(req *fasthttp.RequestCtx, err error) {
@@ -139,6 +139,6 @@ func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end fun
 		if s.hasActiveRequests() {
 			cfg.Log.Warn("stopped with requests under way", "waited", drainTimeout)
 		}
-		end()
+		onStopped()
 	})
 }

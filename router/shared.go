@@ -11,7 +11,7 @@ import (
 // Router finishes its requests while the new one already serves the same clients.
 type sharedState struct {
 	mu                   sync.Mutex
-	vectorsSeenByClients seenVectors
+	vectorsSeenByClients clientSeenVectors
 	lastRecordedVector   servedVector    // the last version vector recorded, kept to avoid parsing the same vector again
 	drainedRegions       map[string]bool // the names of the drained regions, which new requests avoid if possible
 }
@@ -38,7 +38,7 @@ func (m *sharedState) discardVector(region string) {
 }
 
 func newSharedState() *sharedState {
-	return &sharedState{vectorsSeenByClients: seenVectors{}, drainedRegions: map[string]bool{}}
+	return &sharedState{vectorsSeenByClients: clientSeenVectors{}, drainedRegions: map[string]bool{}}
 }
 
 // inheritState copies the state of the previous table after a topology reload. It must be called before the new table

@@ -28,7 +28,7 @@ type regionStatus struct {
 	SmoothedRTT         float64   `json:"smoothed_rtt_seconds"`
 	Ready               bool      `json:"ready"`
 	NotReadyReason      string    `json:"reason,omitempty"` // why the region is not ready
-	HeldDown            bool      `json:"held,omitempty"`   // the region is temporarily avoided because of replication lag
+	AvoidedForLag       bool      `json:"held,omitempty"`   // the region is temporarily avoided because of replication lag
 	Drained             bool      `json:"drained"`
 	InFlight            int       `json:"requests_under_way"`
 	ConsecutiveFailures int       `json:"consecutive_failures"`
@@ -44,7 +44,7 @@ func (w *regionTable) status() status {
 	for _, r := range w.regions {
 		status := regionStatus{
 			Region: r.name, Address: r.addr, ConfiguredRTT: r.configuredRTT.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),
-			Ready: r.ready, NotReadyReason: r.notReadyReason, HeldDown: time.Now().Before(r.heldDownUntil),
+			Ready: r.ready, NotReadyReason: r.notReadyReason, AvoidedForLag: time.Now().Before(r.avoidedForLagUntil),
 			ConsecutiveFailures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.vectorsSeenByClients.requiredFor(r.name).String(),
 			Drained: w.drainedRegions[r.name], InFlight: len(r.upstream.requestSlots),
 		}

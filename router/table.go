@@ -30,11 +30,11 @@ type region struct {
 // observedState is what the router has learned about a region from health checks and requests.
 type observedState struct {
 	health
-	rtt            time.Duration // the round-trip time of the last passed check
-	smoothedRTT    time.Duration // the smoothed round-trip time of all passed checks
-	heldDownUntil  time.Time
-	outage         outage
-	pinnedPrefixes data.Pins // the region-pinned key prefixes, as reported by this region
+	rtt                time.Duration // the round-trip time of the last passed check
+	smoothedRTT        time.Duration // the smoothed round-trip time of all passed checks
+	avoidedForLagUntil time.Time
+	outage             outage
+	pinnedPrefixes     data.Pins // the region-pinned key prefixes, as reported by this region
 }
 
 // regionTable holds the state of all regions of one topology, and the choice of the current region.
@@ -141,7 +141,7 @@ func (w *regionTable) abortReroute(t destination) {
 	now := time.Now()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	t.heldDownUntil = now.Add(w.cfg.HoldDown)
+	t.avoidedForLagUntil = now.Add(w.cfg.HoldDown)
 	for _, name := range w.removedRegions {
 		w.discardVector(name) // stop waiting for a removed region's last writes, which may never arrive
 	}
@@ -220,7 +220,7 @@ func (w *regionTable) candidates(now time.Time) []candidateRegion {
 				cost -= hysteresisMargin(cost)
 			}
 		}
-		views = append(views, candidateRegion{ready: r.ready, heldDown: now.Before(r.heldDownUntil), drained: w.drainedRegions[r.name], effectiveRTT: cost})
+		views = append(views, candidateRegion{ready: r.ready, avoidedForLag: now.Before(r.avoidedForLagUntil), drained: w.drainedRegions[r.name], effectiveRTT: cost})
 	}
 	return views
 }

@@ -71,17 +71,17 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 
 // sendRequest sends the encoded request, and returns the connection from which to read the response before deadline. If
 // f is not nil, it first checks that the region's build supports that request.
-func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, f *proxyRequest) (*conn, error) {
+func (u *upstream) sendRequest(request []byte, deadline time.Time, safeToRetry bool, f *proxyRequest) (*conn, error) {
 	if err := u.acquireSlot(deadline); err != nil {
 		return nil, notSentError{err}
 	}
 	for {
-		c, err := u.acquireConn(deadline, safe)
+		c, err := u.acquireConn(deadline, safeToRetry)
 		if err == nil {
 			if err = u.send(c, request, f); err == nil {
 				return c, nil
 			}
-			u.endRoundTrip(c, errors.Is(err, errOlderBuild))
+			u.endRoundTrip(c, errors.Is(err, errRegionBuildTooOld))
 			if errors.Is(err, errConnClosed) && !c.idleSince.IsZero() {
 				continue // the region closed the pooled connection while it was idle
 			}
@@ -151,8 +151,8 @@ func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 }
 
 // releaseConn ends the round trip on the connection and frees its request slot. A reusable connection is pooled.
-func (u *upstream) releaseConn(c *conn, clean bool) {
-	u.endRoundTrip(c, clean && c.reader.Buffered() == 0)
+func (u *upstream) releaseConn(c *conn, reusable bool) {
+	u.endRoundTrip(c, reusable && c.reader.Buffered() == 0)
 	<-u.requestSlots
 }
 
@@ -175,11 +175,11 @@ func (u *upstream) endRoundTrip(c *conn, keep bool) {
 
 // markUnreachable closes the idle connections, and refuses new requests until markReachable is called. It aborts the
 // retryable requests in flight, or all of them if abortAll is set.
-func (u *upstream) markUnreachable(all bool) {
+func (u *upstream) markUnreachable(abortAll bool) {
 	u.mu.Lock()
 	u.unreachable = true
 	for c := range u.conns {
-		if all || c.requestRetryable {
+		if abortAll || c.requestRetryable {
 			c.abortRoundTrip()
 		}
 	}

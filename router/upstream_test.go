@@ -293,11 +293,11 @@ func TestUpstream_Bounds(t *testing.T) {
 func TestUpstream_ShedsBytes(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	for _, r := range s.router.table.regions {
-		if err := r.upstream.bytesInFlight.Acquire(t.Context(), maxInFlightBytes-2*httpserver.TinyBodyLimit); err != nil {
+		if err := r.upstream.bytesInFlight.Acquire(t.Context(), maxInFlightBytes-2*httpserver.MaxUnbudgetedBodyBytes); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, c := range []struct{ size, status int }{{2 * httpserver.TinyBodyLimit, 200}, {2 * httpserver.TinyBodyLimit, 200}, {3 * httpserver.TinyBodyLimit, 503}} {
+	for _, c := range []struct{ size, status int }{{2 * httpserver.MaxUnbudgetedBodyBytes, 200}, {2 * httpserver.MaxUnbudgetedBodyBytes, 200}, {3 * httpserver.MaxUnbudgetedBodyBytes, 503}} {
 		var req fasthttp.RequestCtx
 		req.Request.Header.SetMethod("PUT")
 		req.Request.SetRequestURI("/profile/a")
@@ -319,7 +319,7 @@ func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
 			sendProblem(w, 503, "unavailable", "Too many writes are waiting.")
 		}
 	})
-	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.DirectClient(), s.url)
+	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.NewClientWithoutProxy(), s.url)
 	if err != nil || resp.StatusCode != 503 || s.region["eu"].served.Load() > 0 {
 		t.Errorf("got %v, %v", resp, err)
 	}

@@ -22,11 +22,11 @@ type Outbox interface {
 	// region.ErrTrimmed if entry seq+1 was deleted.
 	ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error)
 	// Bounds returns the range of log entries in the outbox, and the positions of the peers.
-	Bounds(ctx context.Context) (Bounds, error)
+	Bounds(ctx context.Context) (OutboxBounds, error)
 }
 
-// Bounds describes which entries the outbox holds, and which of them the peers still need.
-type Bounds struct {
+// OutboxBounds describes which entries the outbox holds, and which of them the peers still need.
+type OutboxBounds struct {
 	FirstNeededByPeers uint64          // first entry that a registered peer may need; Head+1 if there is none
 	FirstRetained      uint64          // first entry in the outbox; Head+1 if the outbox is empty
 	Head               uint64          // last entry of the log

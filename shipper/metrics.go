@@ -15,12 +15,12 @@ type metrics struct {
 
 // Causes of a stream rebuild. The values are metric labels.
 const (
-	causeStreamMissing    = "absent"       // there is no stream
-	causeStreamEmptied    = "emptied"      // the stream is empty, but should hold entries
-	causeStreamRolledBack = "rolled_back"  // the stream ends before an entry that a peer has read
-	causeStreamDamaged    = "damaged"      // entries are missing or unreadable
-	causeStreamDiverged   = "contradicted" // the stream differs from the outbox
-	causeStreamStuck      = "stuck"        // the stream accepts no entries
+	rebuildCauseStreamMissing    = "absent"       // there is no stream
+	rebuildCauseStreamEmptied    = "emptied"      // the stream is empty, but should hold entries
+	rebuildCauseStreamRolledBack = "rolled_back"  // the stream ends before an entry that a peer has read
+	rebuildCauseStreamDamaged    = "damaged"      // entries are missing or unreadable
+	rebuildCauseStreamDiverged   = "contradicted" // the stream differs from the outbox
+	rebuildCauseStreamStuck      = "stuck"        // the stream accepts no entries
 )
 
 func newMetrics(reg prometheus.Registerer) *metrics {
@@ -33,7 +33,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		rebuilds: metric.CounterVec(reg, "pangea_shipper_rebuilds_total",
 			"Times the stream was made anew from the outbox, by cause.", "cause"),
 	}
-	for _, cause := range []string{causeStreamMissing, causeStreamEmptied, causeStreamRolledBack, causeStreamDamaged, causeStreamDiverged, causeStreamStuck} {
+	for _, cause := range []string{rebuildCauseStreamMissing, rebuildCauseStreamEmptied, rebuildCauseStreamRolledBack, rebuildCauseStreamDamaged, rebuildCauseStreamDiverged, rebuildCauseStreamStuck} {
 		m.rebuilds.WithLabelValues(cause)
 	}
 	return m

@@ -95,10 +95,10 @@ func (o *outbox) ReadAfter(_ context.Context, seq uint64, maxBytes int) (out []r
 	return out, nil
 }
 
-func (o *outbox) Bounds(context.Context) (shipper.Bounds, error) {
+func (o *outbox) Bounds(context.Context) (shipper.OutboxBounds, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := shipper.Bounds{FirstNeededByPeers: max(o.floor, o.stored+1), FirstRetained: o.floor, Head: uint64(len(o.entries)), NextSeqByPeer: o.wanted}
+	n := shipper.OutboxBounds{FirstNeededByPeers: max(o.floor, o.stored+1), FirstRetained: o.floor, Head: uint64(len(o.entries)), NextSeqByPeer: o.wanted}
 	if n.Head > 0 {
 		n.HeadChecksum = o.entries[n.Head-1].Checksum
 	}
@@ -170,7 +170,7 @@ func (o *faultyOutbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) 
 	return out, err
 }
 
-func (o *faultyOutbox) Bounds(ctx context.Context) (n shipper.Bounds, err error) {
+func (o *faultyOutbox) Bounds(ctx context.Context) (n shipper.OutboxBounds, err error) {
 	err = o.faults.around(func() error { n, err = o.Outbox.Bounds(ctx); return err })
 	return n, err
 }

@@ -23,7 +23,7 @@ func (s *Shipper) skipTrimmedEntries(ctx context.Context, next uint64) (uint64, 
 		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, bounds.FirstNeededByPeers)
 	}
 	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, bounds.FirstRetained)
-	return s.rebuildStream(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{causeStreamDiverged, why})
+	return s.rebuildStream(ctx, bounds.FirstRetained, bounds.Head, &streamDefect{rebuildCauseStreamDiverged, why})
 }
 
 // rebuildIntervalElapsed reports whether Config.MinRebuildInterval has passed since the stream was last rebuilt.
@@ -35,52 +35,52 @@ func (s *Shipper) rebuildIntervalElapsed() bool {
 
 // chooseRebuildStartSeq returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
 // unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
-func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds Bounds, f *streamDefect) uint64 {
+func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds OutboxBounds, f *streamDefect) uint64 {
 	switch {
 	case f == nil && tail.OverHalfFull: // do not add older entries to a large stream, because its size limit would evict them
 		return max(bounds.FirstRetained, tail.FirstSeq)
 	case f != nil && tail.Refilling && s.publishFailures > 0 && tail.LastEntry.Seq > 0: // the previous rebuild ran out of disk space, so keep half as many entries
 		half := (tail.LastEntry.Seq - tail.FirstSeq) / 2
-		s.oldestSeqFittingDisk = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
-		return s.oldestSeqFittingDisk
+		s.rebuildStartSeqAfterDiskFull = max(bounds.FirstRetained, bounds.Head-min(half, bounds.Head))
+		return s.rebuildStartSeqAfterDiskFull
 	}
 	return bounds.FirstRetained
 }
 
 // rebuildStream replaces the stream with a new one that begins at firstSeq, and returns the next sequence number to
 // publish. The defect f is nil if the old stream is healthy.
-func (s *Shipper) rebuildStream(ctx context.Context, first, head uint64, f *streamDefect) (uint64, error) {
+func (s *Shipper) rebuildStream(ctx context.Context, firstSeq, headSeq uint64, f *streamDefect) (uint64, error) {
 	s.rebuildReason = cmp.Or(s.rebuildReason, f) // keep the original defect, not one that a failed rebuild has caused
-	if err := s.checkOutboxNotRolledBack(ctx, head); err != nil {
+	if err := s.checkOutboxNotRolledBack(ctx, headSeq); err != nil {
 		return 0, err
 	}
 	// Read the first entries now, because retention may delete them from the outbox while the stream is being created.
-	records, err := s.log.Outbox.ReadAfter(ctx, first-1, maxBatchBytes)
+	records, err := s.log.Outbox.ReadAfter(ctx, firstSeq-1, maxBatchBytes)
 	if err != nil {
-		return 0, fmt.Errorf("read the outbox from %d: %w", first, err)
+		return 0, fmt.Errorf("read the outbox from %d: %w", firstSeq, err)
 	}
-	if err := s.log.Stream.Recreate(ctx, first); err != nil {
+	if err := s.log.Stream.Recreate(ctx, firstSeq); err != nil {
 		return 0, err
 	}
-	s.publishFailures, s.nextSeq, s.lastRebuild = 0, first, time.Now()
-	s.diskErasure.setOldestOnDisk(s.log.Origin, first)
-	s.logRebuild(first, head)
+	s.publishFailures, s.nextSeq, s.lastRebuild = 0, firstSeq, time.Now()
+	s.diskErasure.setOldestOnDisk(s.log.Origin, firstSeq)
+	s.logRebuild(firstSeq, headSeq)
 	s.metrics.outboxReads.Add(float64(len(records)))
-	return s.publish(ctx, first, records)
+	return s.publish(ctx, firstSeq, records)
 }
 
 // checkOutboxNotRolledBack returns an error if the outbox ends before expectedHeadSeq, as it does after a database
 // restore. The stream must then be kept, because it may have the only copy of the later entries.
-func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, head uint64) error {
-	if head == 0 {
+func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, expectedHeadSeq uint64) error {
+	if expectedHeadSeq == 0 {
 		return nil
 	}
-	records, err := s.log.Outbox.ReadAfter(ctx, head-1, 1)
+	records, err := s.log.Outbox.ReadAfter(ctx, expectedHeadSeq-1, 1)
 	switch {
 	case errors.Is(err, region.ErrTrimmed):
 		return nil
 	case err == nil && len(records) == 0:
-		return fmt.Errorf("the stream is kept because the database lacks entry %d, and may have been rolled back", head)
+		return fmt.Errorf("the stream is kept because the database lacks entry %d, and may have been rolled back", expectedHeadSeq)
 	}
 	return err
 }
@@ -89,7 +89,7 @@ func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, head uint64) err
 // initial creation of a stream is not reported.
 func (s *Shipper) logRebuild(first, head uint64) {
 	f := s.rebuildReason
-	if s.rebuildReason = nil; f == nil || f.cause == causeStreamMissing && s.log.StartedEmpty {
+	if s.rebuildReason = nil; f == nil || f.cause == rebuildCauseStreamMissing && s.log.StartedEmpty {
 		return
 	}
 	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()

@@ -32,9 +32,9 @@ type Shipper struct {
 	consecutiveErrors int           // number of consecutive errors of any kind
 	backoff           time.Duration
 
-	trimFailed           bool      // the last attempt to delete old entries has failed
-	oldestSeqFittingDisk uint64    // the first sequence number of the shortened stream that was built when the disk was last full
-	lastRebuild          time.Time // when the stream was last replaced
+	trimFailed                   bool      // the last attempt to delete old entries has failed
+	rebuildStartSeqAfterDiskFull uint64    // the first sequence number of the shortened stream that was built when the disk was last full
+	lastRebuild                  time.Time // when the stream was last replaced
 }
 
 // New returns a shipper that is not running. The channel commits delivers each newly committed log entry. The sender
@@ -64,9 +64,9 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 	for len(s.commits) > 0 { // discard queued commits, which may belong to the previous epoch; current ones are in the outbox
 		<-s.commits
 	}
-	for suspect := uint64(0); ctx.Err() == nil; {
+	for suspectSeq := uint64(0); ctx.Err() == nil; {
 		var err error
-		if suspect, err = s.ship(ctx, suspect); err != nil && ctx.Err() == nil {
+		if suspectSeq, err = s.ship(ctx, suspectSeq); err != nil && ctx.Err() == nil {
 			s.backOff(ctx, err)
 		}
 	}
@@ -96,14 +96,14 @@ func (s *Shipper) resetBackoff() {
 
 // ship publishes the outbox's unpublished entries, and then each new commit, until the stream is due for another check.
 // It returns the sequence number of an entry that a peer failed to receive, or 0.
-func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
-	next, err := s.checkAndRepairStream(ctx, suspect)
+func (s *Shipper) ship(ctx context.Context, suspectSeq uint64) (uint64, error) {
+	next, err := s.checkAndRepairStream(ctx, suspectSeq)
 	if err != nil {
-		return suspect, err
+		return suspectSeq, err
 	}
 	s.log.StartedEmpty = false
 	s.setNextSeq(next) // the last publish may have succeeded in spite of its error
-	if next, err = s.catchUp(ctx, next); err != nil {
+	if next, err = s.publishOutboxBacklog(ctx, next); err != nil {
 		return 0, err
 	}
 	if err := s.log.Stream.ExposeToPeers(ctx); err != nil {
@@ -113,8 +113,8 @@ func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 	return s.publishCommits(ctx, next)
 }
 
-// catchUp publishes all entries of the outbox, starting at the sequence number next.
-func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
+// publishOutboxBacklog publishes all entries of the outbox, starting at the sequence number next.
+func (s *Shipper) publishOutboxBacklog(ctx context.Context, next uint64) (uint64, error) {
 	for {
 		records, err := s.log.Outbox.ReadAfter(ctx, next-1, maxBatchBytes)
 		if errors.Is(err, region.ErrTrimmed) {
@@ -138,7 +138,7 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 
 // publishCommits publishes log entries as they are committed. It returns nil when the stream must be checked again: an
 // entry was dropped from the channel, CheckEntry was called, or Config.StreamCheckInterval has passed.
-func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint64, err error) {
+func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspectSeq uint64, err error) {
 	check := time.NewTimer(s.cfg.StreamCheckInterval)
 	defer check.Stop()
 	for {
@@ -147,8 +147,8 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspect uint
 			return 0, ctx.Err()
 		case <-check.C:
 			return 0, nil
-		case suspect := <-s.entryCheckRequests:
-			return suspect, nil
+		case suspectSeq := <-s.entryCheckRequests:
+			return suspectSeq, nil
 		case r := <-s.commits:
 			batch, missed := s.collectBatch(next, r)
 			if next, err = s.publish(ctx, next, batch); err != nil || missed {

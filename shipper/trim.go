@@ -36,9 +36,9 @@ func (s *Shipper) Expunge(last region.Position) (done bool) {
 	return f.oldestOnDisk.Origin == last.Origin && f.oldestOnDisk.Seq > last.Seq
 }
 
-// needsRebuildToDelete reports whether old entries can be deleted only by rebuilding the stream. That is so if erased
+// deletingEntriesNeedsRebuild reports whether old entries can be deleted only by rebuilding the stream. That is so if erased
 // data must be removed from the stream's files, or if the stream does not permit trimming.
-func (s *Shipper) needsRebuildToDelete(tail stream.Tail, bounds Bounds) bool {
+func (s *Shipper) deletingEntriesNeedsRebuild(tail stream.Tail, bounds OutboxBounds) bool {
 	s.diskErasure.mu.Lock()
 	unwanted := s.diskErasure.deleteUpTo
 	s.diskErasure.mu.Unlock()
@@ -47,13 +47,13 @@ func (s *Shipper) needsRebuildToDelete(tail stream.Tail, bounds Bounds) bool {
 }
 
 // hasTrimmableEntries reports whether an undamaged stream has entries that were already deleted from the outbox.
-func hasTrimmableEntries(tail stream.Tail, bounds Bounds) bool {
+func hasTrimmableEntries(tail stream.Tail, bounds OutboxBounds) bool {
 	return tail.DamageReason == "" && tail.LastEntry.Seq > 0 && tail.FirstSeq < bounds.FirstRetained
 }
 
 // trimStream deletes the stream's entries that are no longer in the outbox, and returns the updated tail. If JetStream
 // refuses, for example on a full disk or for lack of permission, the next check tries again.
-func (s *Shipper) trimStream(ctx context.Context, tail stream.Tail, bounds Bounds) (stream.Tail, error) {
+func (s *Shipper) trimStream(ctx context.Context, tail stream.Tail, bounds OutboxBounds) (stream.Tail, error) {
 	if !hasTrimmableEntries(tail, bounds) {
 		return tail, nil
 	}

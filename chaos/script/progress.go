@@ -30,21 +30,21 @@ func newProgressDisplay(out io.Writer, s *Scenario, speed float64) *progressDisp
 		fmt.Fprintln(out, s.Title)
 	}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		sh.bar = progressbar.NewOptions64(max(1, int64(sh.stepOffset(len(s.Steps)-1))), progressbar.OptionSetWriter(out),
+		sh.bar = progressbar.NewOptions64(max(1, int64(sh.scaledStepStartOffset(len(s.Steps)-1))), progressbar.OptionSetWriter(out),
 			progressbar.OptionClearOnFinish(), progressbar.OptionSetWidth(20), progressbar.OptionSetPredictTime(false),
 			progressbar.OptionSetElapsedTime(false), progressbar.OptionShowDescriptionAtLineEnd())
 	}
 	return sh
 }
 
-// stepOffset returns the time from the start of the scenario to step i, adjusted for the playback speed.
-func (sh *progressDisplay) stepOffset(i int) time.Duration {
+// scaledStepStartOffset returns the time from the start of the scenario to step i, adjusted for the playback speed.
+func (sh *progressDisplay) scaledStepStartOffset(i int) time.Duration {
 	return time.Duration(float64(sh.scenario.Steps[i].StartOffset) / sh.playbackSpeed)
 }
 
 // waitForStep waits until step i is due.
 func (sh *progressDisplay) waitForStep(ctx context.Context, i int) error {
-	command, due := sh.scenario.Steps[i].Command, sh.startedAt.Add(sh.stepOffset(i))
+	command, due := sh.scenario.Steps[i].Command, sh.startedAt.Add(sh.scaledStepStartOffset(i))
 	if left := time.Until(due); sh.bar == nil && left > time.Second {
 		fmt.Fprintf(sh.out, "%6.1fs  next in %.0fs: %s\n", time.Since(sh.startedAt).Seconds(), left.Seconds(), command)
 	}

@@ -61,7 +61,7 @@ func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 const exampleStep = "at 30s partition us eu"
 
 // parseLine parses one line of a scenario file and adds it to s.
-func (s *Scenario) parseLine(w *chaos.World, place, text string) error {
+func (s *Scenario) parseLine(w *chaos.World, fileAndLine, text string) error {
 	command, comment, _ := strings.Cut(text, "#")
 	if s.Title == "" && len(s.Steps) == 0 {
 		s.Title = strings.TrimSpace(comment)
@@ -88,7 +88,7 @@ func (s *Scenario) parseLine(w *chaos.World, place, text string) error {
 	if err != nil {
 		return err
 	}
-	s.Steps = append(s.Steps, Step{StartOffset: at, Command: strings.Join(words[2:], " "), action: act, fileAndLine: place})
+	s.Steps = append(s.Steps, Step{StartOffset: at, Command: strings.Join(words[2:], " "), action: act, fileAndLine: fileAndLine})
 	return nil
 }
 

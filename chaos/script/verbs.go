@@ -52,35 +52,37 @@ func subcommands() []subcommand {
 	}
 }
 
-// injectAction converts the result of parsing a fault into the action that injects the fault.
-func injectAction(f chaos.Fault, err error) (chaos.Action, error) { return f.InjectAction(), err }
+// faultToAction converts the result of parsing a fault into the action that injects the fault.
+func faultToAction(f chaos.Fault, err error) (chaos.Action, error) { return f.InjectAction(), err }
 
-func faultParser(read func(*chaos.World, []string) (chaos.Fault, error)) argsParser {
+func faultParser(parseFault func(*chaos.World, []string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) {
-		return injectAction(read(w, words))
+		return faultToAction(parseFault(w, words))
 	}
 }
 
 // faultParserWithMode is like faultParser, for faults that take the -mode flag.
-func faultParserWithMode(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) argsParser {
+func faultParserWithMode(parseFault func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) argsParser {
 	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-		return injectAction(read(w, words, c.String("mode")))
+		return faultToAction(parseFault(w, words, c.String("mode")))
 	}
 }
 
-func actionParser(read func(*chaos.World, []string) (chaos.Action, error)) argsParser {
-	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) { return read(w, words) }
+func actionParser(parseAction func(*chaos.World, []string) (chaos.Action, error)) argsParser {
+	return func(w *chaos.World, words []string, _ *cli.Command) (chaos.Action, error) {
+		return parseAction(w, words)
+	}
 }
 
 func parseLatency(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
 	if len(words) == 1 && words[0] == "reset" {
 		return chaos.Action{Do: w.Network.ResetLatency, EffectDescription: "every link has the round trip of the topology"}, nil
 	}
-	return injectAction(w.LatencyFault(words, c.String("jitter")))
+	return faultToAction(w.LatencyFault(words, c.String("jitter")))
 }
 
 func parseRestore(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
-	return injectAction(w.RestoreDisks(words, c.Bool("machine")))
+	return faultToAction(w.RestoreDisks(words, c.Bool("machine")))
 }
 
 func parseAwait(w *chaos.World, words []string, c *cli.Command) (chaos.Action, error) {
@@ -96,14 +98,14 @@ func parseStart(w *chaos.World, words []string, c *cli.Command) (chaos.Action, e
 
 // Commands returns the chaos subcommands, such as "partition" and "kill". Each one parses its arguments into an action
 // and passes it to runAction.
-func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), handle func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
+func Commands(openWorld func(context.Context, *cli.Command) (*chaos.World, error), runAction func(context.Context, *cli.Command, chaos.Action) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range subcommands() {
 		commands = append(commands, &cli.Command{
 			Name: v.name, Usage: v.usage, Flags: v.flags,
 			UsageText: strings.TrimSpace("chaos " + v.name + " " + v.argsUsage),
 			Action: func(ctx context.Context, c *cli.Command) error {
-				w, err := world(ctx, c)
+				w, err := openWorld(ctx, c)
 				if err != nil {
 					return err
 				}
@@ -111,7 +113,7 @@ func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), h
 				if err != nil {
 					return err
 				}
-				return handle(ctx, c, act)
+				return runAction(ctx, c, act)
 			},
 		})
 	}

@@ -9,4 +9,4 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 )
 
-func main() { program.Main(commandForName(filepath.Base(os.Args[0]))) }
+func main() { program.Main(commandForExecutableName(filepath.Base(os.Args[0]))) }

@@ -31,9 +31,9 @@ const description = `In an empty folder:
 topology.yaml describes the world; up writes it if it is missing. If it names other machines,
 status, verify, drain, erase, stock, cert and world show act on the world deployed there.`
 
-// commandForName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
+// commandForExecutableName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
 // these names in .pangea/bin, and starts the stack's processes through them.
-func commandForName(name string) *cli.Command {
+func commandForExecutableName(name string) *cli.Command {
 	switch name {
 	case "region":
 		return region.New()
@@ -64,18 +64,18 @@ func rootCommand() *cli.Command {
 		HideHelpCommand:       true,
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
-			inCategory("1. Try a world on this machine", append(local.LocalStackCommands(),
+			withHelpCategory("1. Try a world on this machine", append(local.LocalStackCommands(),
 				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
-			inCategory("2. Operate a world, local or deployed", local.OperatorCommands()...),
-			inCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
-			inCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
+			withHelpCategory("2. Operate a world, local or deployed", local.OperatorCommands()...),
+			withHelpCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
+			withHelpCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
 				commandGroup("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
 		),
 	})
 }
 
-// inCategory lists commands under a heading of the help. Package cli sorts the headings, so they begin with a number.
-func inCategory(category string, commands ...*cli.Command) []*cli.Command {
+// withHelpCategory lists commands under a heading of the help. Package cli sorts the headings, so they begin with a number.
+func withHelpCategory(category string, commands ...*cli.Command) []*cli.Command {
 	for _, c := range commands {
 		c.Category = category
 	}

@@ -15,11 +15,11 @@ import (
 // The programs of releases are names of pangea, and say so.
 func TestCalled_IsWhatItsNameSays(t *testing.T) {
 	for _, name := range strings.Fields("region router gen chaos lab toxiproxy-server pangea") {
-		if got := commandForName(name).Name; got != name {
+		if got := commandForExecutableName(name).Name; got != name {
 			t.Errorf("called %s it is %s", name, got)
 		}
 	}
-	if got := commandForName("pangea-1.2").Name; got != "pangea" {
+	if got := commandForExecutableName("pangea-1.2").Name; got != "pangea" {
 		t.Errorf("under a name of somebody's own it is %s", got)
 	}
 }

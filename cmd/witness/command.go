@@ -45,10 +45,10 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topolog
 	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS); err != nil {
 		return err
 	}
-	if err := program.CheckReachable(ctx, world, here.HTTP, here.NATS); err != nil {
+	if err := program.CheckNotResolvedToLoopback(ctx, world, here.HTTP, here.NATS); err != nil {
 		return err
 	}
-	program.WarnIfExposed(log, world)
+	program.WarnIfExposedWithoutTLS(log, world)
 	w, err := witness.New(witness.Config{Topology: world, Reloads: reloads, Dir: c.String("data"), Logger: log})
 	if err != nil {
 		return err

@@ -9,12 +9,12 @@ import (
 
 // Apply applies an edit that was logged at the given dot. deps is the version vector that the writing region had
 // applied, including its own log. The caller must not modify deps afterwards.
-func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
+func (d *Document) Apply(op Op, by crdt.Dot, deps crdt.Vector) {
 	for _, l := range op.Remove {
 		d.removeRange(l, by.Origin, by.Seq)
 	}
 	if op.Insert != "" {
-		d.insertInMergeOrder(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: seen})
+		d.insertInMergeOrder(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: deps})
 	}
 }
 
@@ -58,32 +58,32 @@ func (d *Document) insertInMergeOrder(r Run) {
 //
 // The two early returns are fast paths for an author who keeps typing, forwards or backwards, while others type too.
 func (d *Document) findPredecessor(left *runNode, r *Run) *runNode {
-	if left.next == nil || !d.isInsertionDescendant(left.next, left) {
+	if left.next == nil || !d.isDescendantInInsertionTree(left.next, left) {
 		return left
 	}
-	right := left.nextSeenByAuthorOf(r)
-	if right != nil && d.isInsertionDescendant(right, left) && !right.prev.authorSaw(&right.Run) {
+	right := left.nextRunKnownToAuthorOf(r)
+	if right != nil && d.isDescendantInInsertionTree(right, left) && !right.prev.causallyFollows(&right.Run) {
 		return right.prev // fast path: insert directly before the right neighbour, where no concurrent insertion competes
 	}
-	at, behind := left, false
-	for n := left.next; n != right && d.isInsertionDescendant(n, left); n = n.next {
+	at, sortsAfterNewRun := left, false
+	for n := left.next; n != right && d.isDescendantInInsertionTree(n, left); n = n.next {
 		if n.After == left.lastID() {
-			theirs := n.nextSeenByAuthorOf(&n.Run)
+			theirs := n.nextRunKnownToAuthorOf(&n.Run)
 			if theirs == right && r.Compare(n.ID) < 0 {
 				break
 			}
-			behind = theirs.sortKey() < right.sortKey()
+			sortsAfterNewRun = theirs.sortKey() < right.sortKey()
 		}
-		if !behind {
+		if !sortsAfterNewRun {
 			at = n
 		}
 	}
 	return at
 }
 
-// isInsertionDescendant reports whether the run n is a descendant of the earlier run left. In the insertion tree, a
+// isDescendantInInsertionTree reports whether the run n is a descendant of the earlier run left. In the insertion tree, a
 // run's parent is the character after which it was typed.
-func (d *Document) isInsertionDescendant(n, left *runNode) bool {
+func (d *Document) isDescendantInInsertionTree(n, left *runNode) bool {
 	if n.After == n.prev.lastID() || n.After == left.lastID() {
 		return true
 	}
@@ -91,11 +91,11 @@ func (d *Document) isInsertionDescendant(n, left *runNode) bool {
 	return after != nil && after.Place > left.Place
 }
 
-// nextSeenByAuthorOf returns the first run after n whose insertion causally precedes that of r, or nil.
-func (n *runNode) nextSeenByAuthorOf(r *Run) *runNode {
-	for n = n.next; n != nil && !r.authorSaw(&n.Run); {
+// nextRunKnownToAuthorOf returns the first run after n whose insertion causally precedes that of r, or nil.
+func (n *runNode) nextRunKnownToAuthorOf(r *Run) *runNode {
+	for n = n.next; n != nil && !r.causallyFollows(&n.Run); {
 		switch b := n.block; {
-		case n != b.first || b.maybeSeenByAuthorOf(r):
+		case n != b.first || b.mayHaveRunKnownToAuthorOf(r):
 			n = n.next
 		case b.next == nil:
 			return nil
@@ -106,7 +106,7 @@ func (n *runNode) nextSeenByAuthorOf(r *Run) *runNode {
 	return n
 }
 
-// maybeSeenByAuthorOf reports whether any run in the block may causally precede the run r.
-func (b *runBlock) maybeSeenByAuthorOf(r *Run) bool {
-	return slices.ContainsFunc(b.earliestInsertions, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
+// mayHaveRunKnownToAuthorOf reports whether any run in the block may causally precede the run r.
+func (b *runBlock) mayHaveRunKnownToAuthorOf(r *Run) bool {
+	return slices.ContainsFunc(b.firstInsertionByOrigin, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

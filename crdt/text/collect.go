@@ -33,7 +33,7 @@ func (d *Document) Collect(stable crdt.Vector, limit int) (more bool) {
 			d.gcPending = len(d.dirtyRuns)+len(d.deletedRows) >= limit
 		}
 	}
-	d.removeDroppedFromIndex()
+	d.removeDroppedRunsFromIndex()
 	if !d.gcPending {
 		d.changesSinceGC = 0
 	}
@@ -53,8 +53,8 @@ func (d *Document) raiseOldestEditableVersion(stable crdt.Vector) bool {
 	for b := d.startSentinel.block; b != nil; b = b.next {
 		switch {
 		case b.garbageFree:
-		case stable.Covers(b.latestChanges):
-			for o, seq := range b.latestChanges {
+		case stable.Covers(b.lastChangeByOrigin):
+			for o, seq := range b.lastChangeByOrigin {
 				raise(o, seq)
 			}
 		default:
@@ -87,7 +87,7 @@ func (d *Document) garbageCollectBlock(b *runBlock) {
 			b.garbageFree = false // a one-character tombstone remains, so a later garbage collection must revisit this block
 		case d.isGarbage(n) || d.mergeIntoPrev(n):
 			d.dropRun(n)
-		case !d.clearOrderingData(n):
+		case !d.clearMergeMetadataIfStable(n):
 			b.garbageFree = false
 		}
 		n = next
@@ -97,7 +97,7 @@ func (d *Document) garbageCollectBlock(b *runBlock) {
 // isFreeOfGarbage reports whether the newly loaded block b contains no garbage.
 func (d *Document) isFreeOfGarbage(b *runBlock) bool {
 	for n := range b.allRuns() {
-		if !d.isInsertedEverywhere(n) || n.isRemoved() || n != d.startSentinel && n.Seen != nil {
+		if !d.isInsertedInAllRegions(n) || n.isRemoved() || n != d.startSentinel && n.Seen != nil {
 			return false
 		}
 	}
@@ -110,9 +110,9 @@ func (d *Document) dropRun(n *runNode) {
 	n.unlink()
 }
 
-// removeDroppedFromIndex removes the garbage-collected runs from the index d.runsByOrigin. It finds them by binary
+// removeDroppedRunsFromIndex removes the garbage-collected runs from the index d.runsByOrigin. It finds them by binary
 // search, because the index may hold a million runs.
-func (d *Document) removeDroppedFromIndex() {
+func (d *Document) removeDroppedRunsFromIndex() {
 	gaps := map[crdt.Origin][]int{}
 	for _, n := range d.unlinkedRuns {
 		gaps[n.Origin] = append(gaps[n.Origin], firstRunAfterChar(d.runsByOrigin[n.Origin], n.N)-1)
@@ -149,15 +149,15 @@ func (d *Document) shrinkToPlaceholder(n *runNode) {
 	d.markChanged(n)
 }
 
-// isInsertedEverywhere reports whether every region has applied the insertion of n, so that its position among its neighbours is
+// isInsertedInAllRegions reports whether every region has applied the insertion of n, so that its position among its neighbours is
 // final.
-func (d *Document) isInsertedEverywhere(n *runNode) bool {
+func (d *Document) isInsertedInAllRegions(n *runNode) bool {
 	return n == nil || d.startSentinel.Seen[n.Origin] >= n.Seq
 }
 
 // isGarbage reports whether n is removed and no future op can refer to it or depend on it for ordering.
 func (d *Document) isGarbage(n *runNode) bool {
-	return n.isRemovedAtVersion(d.startSentinel.Seen) && d.isInsertedEverywhere(n) && d.isInsertedEverywhere(n.prev) && d.isInsertedEverywhere(n.next)
+	return n.isRemovedAtVersion(d.startSentinel.Seen) && d.isInsertedInAllRegions(n) && d.isInsertedInAllRegions(n.prev) && d.isInsertedInAllRegions(n.next)
 }
 
 // isLastRunOfOrigin reports whether the run contains the character that its origin inserted most recently.
@@ -171,7 +171,7 @@ func (d *Document) isLastRunOfOrigin(n *runNode) bool {
 func (d *Document) mergeIntoPrev(n *runNode) bool {
 	p := n.prev
 	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.charCount+n.charCount > maxRunChars ||
-		p.isRemoved() || n.isRemoved() || !d.isInsertedEverywhere(p) || !d.isInsertedEverywhere(n) {
+		p.isRemoved() || n.isRemoved() || !d.isInsertedInAllRegions(p) || !d.isInsertedInAllRegions(n) {
 		return false
 	}
 	p.setText(p.Text+n.Text, p.charCount+n.charCount)
@@ -179,10 +179,10 @@ func (d *Document) mergeIntoPrev(n *runNode) bool {
 	return true
 }
 
-// clearOrderingData discards the metadata that orders a run among concurrent insertions, once every region has applied
+// clearMergeMetadataIfStable discards the metadata that orders a run among concurrent insertions, once every region has applied
 // the run. It reports whether the run needs no further garbage collection.
-func (d *Document) clearOrderingData(n *runNode) bool {
-	if !d.isInsertedEverywhere(n) || n.isRemoved() {
+func (d *Document) clearMergeMetadataIfStable(n *runNode) bool {
+	if !d.isInsertedInAllRegions(n) || n.isRemoved() {
 		return false
 	}
 	if n != d.startSentinel && (n.Seen != nil || n.After != ID{}) {

@@ -73,9 +73,9 @@ func (d *Document) Len() (chars int) {
 }
 
 // LenAt returns the number of characters that the text had at the given version.
-func (d *Document) LenAt(seen crdt.Vector) (chars int) {
+func (d *Document) LenAt(version crdt.Vector) (chars int) {
 	for b := d.startSentinel.block; b != nil; b = b.next {
-		chars += b.lenAtVersion(seen)
+		chars += b.lenAtVersion(version)
 	}
 	return chars
 }
@@ -136,7 +136,7 @@ func (d *Document) splitRunAt(id ID) {
 	}
 	rest, k := n.Run, int(id.N-n.N)
 	rest.ID = id
-	if !d.isInsertedEverywhere(n) {
+	if !d.isInsertedInAllRegions(n) {
 		rest.After = ID{id.Origin, id.N - 1}
 	}
 	head, tail := n.splitText(k)
@@ -155,15 +155,15 @@ func (d *Document) markChanged(n *runNode) {
 
 // Changes returns the rows to delete and the rows to write since the previous call. The caller must delete before it
 // writes.
-func (d *Document) Changes() (gone []ID, changed []Run) {
+func (d *Document) Changes() (deleted []ID, changed []Run) {
 	for _, n := range d.dirtyRuns {
 		if n.block != nil {
 			changed = append(changed, n.Run)
 		}
 		n.dirty = false
 	}
-	gone, d.deletedRows, d.dirtyRuns = d.deletedRows, nil, nil
-	return gone, changed
+	deleted, d.deletedRows, d.dirtyRuns = d.deletedRows, nil, nil
+	return deleted, changed
 }
 
 // Edits returns a counter that increases with every change to the document.

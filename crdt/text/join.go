@@ -26,7 +26,7 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 		}
 	}
 	slices.SortFunc(missing, func(r, s Run) int {
-		return cmp.Or(cmp.Compare(r.countSeenEntries(bv), s.countSeenEntries(bv)), r.Compare(s.ID))
+		return cmp.Or(cmp.Compare(r.causalHistorySize(bv), s.causalHistorySize(bv)), r.Compare(s.ID))
 	})
 	for _, r := range missing {
 		a.insertInMergeOrder(r)
@@ -51,9 +51,9 @@ func (d *Document) markAsReplacementOf(e *Document) {
 	}
 }
 
-// countSeenEntries returns the number of log entries that causally precede the run. Sorting runs by this number yields
+// causalHistorySize returns the number of log entries that causally precede the run. Sorting runs by this number yields
 // a causal order. Entries beyond v are permanently lost, and are not counted.
-func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
+func (r *Run) causalHistorySize(v crdt.Vector) (n uint64) {
 	for o, seq := range r.Seen {
 		n += min(seq, v[o])
 	}

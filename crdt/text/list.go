@@ -24,16 +24,16 @@ type runNode struct {
 
 // runBlock summarizes a range of adjacent runs, so that edits and garbage collection can skip the whole range.
 type runBlock struct {
-	first              *runNode
-	runCount           int
-	visibleChars       int         // the number of characters that are not removed
-	textBytes          int         // the size of all characters, including removed ones
-	latestChanges      crdt.Vector // a vector that covers every insertion and removal in the block
-	earliestInsertions []crdt.Dot  // for each origin, a lower bound on the sequence numbers of its insertions in this block
-	garbageFree        bool        // true if the block contains no garbage; reset by every change
-	cachedText         string      // the concatenated visible text of the block's runs, unless cachedTextStale is set
-	cachedTextStale    bool
-	prev, next         *runBlock
+	first                  *runNode
+	runCount               int
+	visibleChars           int         // the number of characters that are not removed
+	textBytes              int         // the size of all characters, including removed ones
+	lastChangeByOrigin     crdt.Vector // a vector that covers every insertion and removal in the block
+	firstInsertionByOrigin []crdt.Dot  // for each origin, a lower bound on the sequence numbers of its insertions in this block
+	garbageFree            bool        // true if the block contains no garbage; reset by every change
+	cachedText             string      // the concatenated visible text of the block's runs, unless cachedTextStale is set
+	cachedTextStale        bool
+	prev, next             *runBlock
 }
 
 func newNode(r Run) *runNode { return &runNode{Run: r, charCount: utf8.RuneCountInString(r.Text)} }
@@ -49,7 +49,7 @@ func (n *runNode) linkAfter(prev *runNode) {
 		n.next.prev = n
 	}
 	b := prev.block
-	b.add(n)
+	b.addRun(n)
 	if b.runCount > maxBlockRuns {
 		b.splitInHalf()
 	}
@@ -114,21 +114,21 @@ func (n *runNode) splitText(k int) (head, tail string) {
 
 // recordChange notes that the given log entry changed a run in the block, and invalidates the block's cached text.
 func (b *runBlock) recordChange(o crdt.Origin, seq uint64) {
-	b.latestChanges[o], b.garbageFree, b.cachedTextStale = max(b.latestChanges[o], seq), false, true
+	b.lastChangeByOrigin[o], b.garbageFree, b.cachedTextStale = max(b.lastChangeByOrigin[o], seq), false, true
 }
 
-// add makes the run a member of the block, and updates the block's counts and version bounds.
-func (b *runBlock) add(n *runNode) {
+// addRun makes the run a member of the block, and updates the block's counts and version bounds.
+func (b *runBlock) addRun(n *runNode) {
 	n.block = b
 	b.runCount++
 	b.textBytes += len(n.Text)
 	if !n.isRemoved() {
 		b.visibleChars += n.charCount
 	}
-	if i := slices.IndexFunc(b.earliestInsertions, func(d crdt.Dot) bool { return d.Origin == n.Origin }); i < 0 {
-		b.earliestInsertions = append(b.earliestInsertions, crdt.Dot{Origin: n.Origin, Seq: n.Seq})
+	if i := slices.IndexFunc(b.firstInsertionByOrigin, func(d crdt.Dot) bool { return d.Origin == n.Origin }); i < 0 {
+		b.firstInsertionByOrigin = append(b.firstInsertionByOrigin, crdt.Dot{Origin: n.Origin, Seq: n.Seq})
 	} else {
-		b.earliestInsertions[i].Seq = min(b.earliestInsertions[i].Seq, n.Seq)
+		b.firstInsertionByOrigin[i].Seq = min(b.firstInsertionByOrigin[i].Seq, n.Seq)
 	}
 	b.recordChange(n.Origin, n.Seq)
 	for o, seq := range n.Removed {
@@ -138,9 +138,9 @@ func (b *runBlock) add(n *runNode) {
 
 // rebuild resets b to summarize the given number of runs, starting at first.
 func (b *runBlock) rebuild(first *runNode, runs int) {
-	*b = runBlock{first: first, latestChanges: crdt.Vector{}, prev: b.prev, next: b.next}
+	*b = runBlock{first: first, lastChangeByOrigin: crdt.Vector{}, prev: b.prev, next: b.next}
 	for n := first; b.runCount < runs; n = n.next {
-		b.add(n)
+		b.addRun(n)
 	}
 }
 
@@ -209,13 +209,13 @@ func (b *runBlock) visibleText() string {
 
 // lenAtVersion returns the number of the block's characters that are visible at the given version. The version must not
 // predate the last garbage collection.
-func (b *runBlock) lenAtVersion(seen crdt.Vector) int {
-	if b.garbageFree || seen.Covers(b.latestChanges) {
+func (b *runBlock) lenAtVersion(version crdt.Vector) int {
+	if b.garbageFree || version.Covers(b.lastChangeByOrigin) {
 		return b.visibleChars
 	}
 	chars := 0
 	for n := range b.allRuns() {
-		if n.isVisibleAtVersion(seen) {
+		if n.isVisibleAtVersion(version) {
 			chars += n.charCount
 		}
 	}

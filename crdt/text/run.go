@@ -45,22 +45,22 @@ type Run struct {
 func (r *Run) isRemoved() bool { return len(r.Removed) > 0 }
 
 // isVisibleAtVersion reports whether the given version includes the run's insertion but not its removal.
-func (r *Run) isVisibleAtVersion(seen crdt.Vector) bool {
-	return seen[r.Origin] >= r.Seq && !r.isRemovedAtVersion(seen)
+func (r *Run) isVisibleAtVersion(version crdt.Vector) bool {
+	return version[r.Origin] >= r.Seq && !r.isRemovedAtVersion(version)
 }
 
-func (r *Run) isRemovedAtVersion(seen crdt.Vector) bool {
+func (r *Run) isRemovedAtVersion(version crdt.Vector) bool {
 	for o, seq := range r.Removed {
-		if seen[o] >= seq {
+		if version[o] >= seq {
 			return true
 		}
 	}
 	return false
 }
 
-// authorSaw reports whether the insertion of the run o causally precedes the insertion of the run r. Runs from the same
+// causallyFollows reports whether the insertion of the run o causally precedes the insertion of the run r. Runs from the same
 // origin are ordered by character number, even within one log entry.
-func (r *Run) authorSaw(o *Run) bool {
+func (r *Run) causallyFollows(o *Run) bool {
 	if o.Origin == r.Origin {
 		return o.N < r.N
 	}

@@ -26,15 +26,15 @@ type Op struct {
 //
 // The edit replaces removeCount characters at the given offset with insert. Offsets refer to the text as of
 // baseVersion, which the document must have applied. origin is the log that will record the edit.
-func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origin crdt.Origin) (Op, error) {
-	if !seen.Covers(d.startSentinel.Seen) {
+func (d *Document) Splice(at, removeCount int, insert string, baseVersion crdt.Vector, origin crdt.Origin) (Op, error) {
+	if !baseVersion.Covers(d.startSentinel.Seen) {
 		return Op{}, ErrSeen
 	}
-	n, k := d.locateOffset(at, seen)
-	if n == nil || remove < 0 {
+	n, k := d.locateOffset(at, baseVersion)
+	if n == nil || removeCount < 0 {
 		return Op{}, ErrPlace
 	}
-	chars, ok := visibleRanges(n, k, remove, seen)
+	chars, ok := visibleRanges(n, k, removeCount, baseVersion)
 	if !ok {
 		return Op{}, ErrPlace
 	}
@@ -47,20 +47,20 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 
 // locateOffset finds a character offset in the text as of the given version. It returns the run n that contains the
 // position, and the offset k within that run. n is nil if the offset is out of range.
-func (d *Document) locateOffset(at int, seen crdt.Vector) (n *runNode, k int) {
+func (d *Document) locateOffset(at int, version crdt.Vector) (n *runNode, k int) {
 	if at < 0 {
 		return nil, 0
 	}
 	b := d.startSentinel.block
 	for b.next != nil {
-		chars := b.lenAtVersion(seen)
+		chars := b.lenAtVersion(version)
 		if at <= chars {
 			break
 		}
 		at, b = at-chars, b.next
 	}
 	for n = b.first; n != nil; n = n.next {
-		if !n.isVisibleAtVersion(seen) {
+		if !n.isVisibleAtVersion(version) {
 			continue
 		}
 		if at <= n.charCount {
@@ -76,9 +76,9 @@ func (d *Document) locateOffset(at int, seen crdt.Vector) (n *runNode, k int) {
 //
 // The result includes characters that other authors have removed since. The edit must remove them too, because the
 // client's next version may include this edit but not those removals.
-func visibleRanges(n *runNode, k, count int, seen crdt.Vector) (chars []CharRange, ok bool) {
+func visibleRanges(n *runNode, k, count int, version crdt.Vector) (chars []CharRange, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
-		if !n.isVisibleAtVersion(seen) {
+		if !n.isVisibleAtVersion(version) {
 			continue
 		}
 		some := min(count, n.charCount-k)

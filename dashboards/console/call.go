@@ -45,9 +45,9 @@ func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.
 	case errors.As(err, new(*http.MaxBytesError)):
 		return errorReply(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReplyBytes>>20)
 	case err != nil && r.IsRead():
-		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, shortReason(err))
+		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, shortErrorMessage(err))
 	case err != nil:
-		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, shortReason(err))
+		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, shortErrorMessage(err))
 	case !json.Valid(body):
 		return errorReply(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
 	}
@@ -71,11 +71,11 @@ func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 }
 
 // withAccessCheckAndConcurrencyLimit rejects unauthorized requests, and responds with 503 if too many are in progress.
-func (c *Console) withAccessCheckAndLimit(next http.HandlerFunc) http.Handler {
+func (c *Console) withAccessCheckAndConcurrencyLimit(next http.HandlerFunc) http.Handler {
 	return c.withAccessCheck(func(w http.ResponseWriter, r *http.Request) {
 		select {
-		case c.requestSlots <- struct{}{}:
-			defer func() { <-c.requestSlots }()
+		case c.requestSemaphore <- struct{}{}:
+			defer func() { <-c.requestSemaphore }()
 			next(w, r)
 		default:
 			problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d requests of pages wait for regions: repeat this one later.", maxConcurrentRegionRequests))

@@ -10,8 +10,8 @@ const (
 	EventLinkCut        = "cut"    // a link no longer carries data
 	EventLinkHealed     = "healed" // a link carries data again
 	EventLatencyChanged = "slowed" // a link's round-trip time has changed
-	EventDown           = "gone"   // a region or a router stopped responding or serving
-	EventUp             = "back"   // a region or a router responds or serves again
+	EventProcessDown    = "gone"   // a region or a router stopped responding or serving
+	EventProcessUp      = "back"   // a region or a router responds or serves again
 	EventRerouted       = "moved"  // a router switched its clients to another region
 	EventConverged      = "agreed" // all regions hold the same data again
 	EventDiverged       = "wrong"  // regions hold different data although they have applied the same writes
@@ -89,22 +89,22 @@ func emitRegionChange(was, is Region, emit func(kind, format string, args ...any
 	serves := func(r Region) bool { return r.Error == "" && r.Ready }
 	switch {
 	case is.Error != "" && was.Error == "":
-		emit(EventDown, "%s is unreachable: %s", is.Name, is.Error)
+		emit(EventProcessDown, "%s is unreachable: %s", is.Name, is.Error)
 	case serves(is) && !serves(was):
-		emit(EventUp, "%s serves", is.Name)
+		emit(EventProcessUp, "%s serves", is.Name)
 	case serves(was) && !serves(is):
-		emit(EventDown, "%s does not serve: %s", is.Name, is.NotReadyReason)
+		emit(EventProcessDown, "%s does not serve: %s", is.Name, is.NotReadyReason)
 	case is.Error == "" && was.Error != "":
-		emit(EventUp, "%s responds, but does not serve yet: %s", is.Name, is.NotReadyReason)
+		emit(EventProcessUp, "%s responds, but does not serve yet: %s", is.Name, is.NotReadyReason)
 	}
 }
 
 func emitRouterChange(was, is Router, emit func(kind, format string, args ...any)) {
 	switch {
 	case is.Error != "" && was.Error == "":
-		emit(EventDown, "the router of %s is unreachable: %s", is.Region, is.Error)
+		emit(EventProcessDown, "the router of %s is unreachable: %s", is.Region, is.Error)
 	case is.Error == "" && was.Error != "":
-		emit(EventUp, "the router of %s responds, and sends its clients to %s", is.Region, is.CurrentRegion)
+		emit(EventProcessUp, "the router of %s responds, and sends its clients to %s", is.Region, is.CurrentRegion)
 	case is.CurrentRegion != was.CurrentRegion && is.Error == "":
 		emit(EventRerouted, "clients near %s go to %s, before to %s", is.Region, is.CurrentRegion, was.CurrentRegion)
 	}

@@ -76,10 +76,10 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 		want string
 	}{
 		{Snapshot{Links: links(LinkHealthy), Convergence: Convergence{Verdict: VerdictBehind}}, ""},
-		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Convergence: Convergence{Verdict: VerdictRespondersEqual}}, ""},
+		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Convergence: Convergence{Verdict: VerdictReachableRegionsEqual}}, ""},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictUnknown}}, "cut: us and eu cannot reach each other (refused)"},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, "agreed: all regions hold the same data again"},
-		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictRespondersEqual}}, ""},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictReachableRegionsEqual}}, ""},
 		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, ""},
 	}
 	var known changeDetector
@@ -98,12 +98,12 @@ func TestHeads_CountWritesOfEntries(t *testing.T) {
 		h.add(us, end)
 	}
 	for seq, want := range map[uint64]uint64{20: 0, 15: 200, 10: 400, 5: 450, 0: 500, 99: 0} {
-		if got := h.writesAfter(seq); got != want {
+		if got := h.estimateWritesAfter(seq); got != want {
 			t.Errorf("after entry %d: got %d writes, want %d", seq, got, want)
 		}
 	}
-	if h.add(crdt.Origin{Region: "us", Epoch: 2}, logHead{1, 3}); h.writesAfter(0) != 3 {
-		t.Errorf("another log begins anew: got %d, want 3", h.writesAfter(0))
+	if h.add(crdt.Origin{Region: "us", Epoch: 2}, logHead{1, 3}); h.estimateWritesAfter(0) != 3 {
+		t.Errorf("another log begins anew: got %d, want 3", h.estimateWritesAfter(0))
 	}
 }
 

@@ -17,13 +17,13 @@ import (
 // skipping the recently written keys.
 type digestComparison struct {
 	pollers             []*regionPoller  // the regions that responded
-	round               int              // used to sample a different hash bucket in each comparison
+	comparisonNumber    int              // used to sample a different hash bucket in each comparison
 	previousDifferences []DivergedRecord // the differences that the previous comparison found
 }
 
 const (
 	maxBucketsComparedByKey = 4  // per data type; comparing the keys of one hash bucket costs a full scan
-	maxDifferences          = 20 // the maximum number of differing records that are reported
+	maxReportedDifferences  = 20 // the maximum number of differing records that are reported
 )
 
 // compareAllClasses compares the records of every class (data type) across regions. It stores the differences, the
@@ -50,7 +50,7 @@ func (c digestComparison) compareAllClasses(ctx context.Context, a *Convergence)
 		}
 		rows, compared = rows+most, compared+share*most
 	}
-	a.Differences = a.Differences[:min(len(a.Differences), maxDifferences)]
+	a.Differences = a.Differences[:min(len(a.Differences), maxReportedDifferences)]
 	if a.ComparedFraction = 1; rows > 0 {
 		a.ComparedFraction = compared / rows
 	}
@@ -58,7 +58,7 @@ func (c digestComparison) compareAllClasses(ctx context.Context, a *Convergence)
 
 // compareClass compares the records of one class (data type) across regions. It returns the fraction of the hash
 // buckets that could be compared, and the differing records.
-func (c digestComparison) compareClass(ctx context.Context, class region.Class) (share float64, found []DivergedRecord) {
+func (c digestComparison) compareClass(ctx context.Context, class region.Class) (comparedFraction float64, found []DivergedRecord) {
 	differing, busy, ok := c.compareBuckets(ctx, class)
 	if !ok {
 		return 0, nil
@@ -80,7 +80,7 @@ func (c digestComparison) compareClass(ctx context.Context, class region.Class) 
 
 // compareBuckets returns the hash buckets whose digests differ between regions. Recently written buckets are returned
 // separately, because replication lag may explain their difference.
-func (c digestComparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
+func (c digestComparison) compareBuckets(ctx context.Context, class region.Class) (unexplained, recentlyWritten []int, ok bool) {
 	name := class.String()
 	digests, written, ok := c.fetchDigestsAndRecentWrites(ctx, class, "?class="+name)
 	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].BucketHashes) != region.DigestBuckets }) {
@@ -94,20 +94,20 @@ func (c digestComparison) compareBuckets(ctx context.Context, class region.Class
 		switch {
 		case allEqual(digests, func(d region.Digest) string { return d.Classes[name].BucketHashes[b] }):
 		case touched[b]:
-			busy = append(busy, b)
+			recentlyWritten = append(recentlyWritten, b)
 		default:
-			differing = append(differing, b)
+			unexplained = append(unexplained, b)
 		}
 	}
-	return differing, busy, true
+	return unexplained, recentlyWritten, true
 }
 
 // sampleRecentlyWrittenBuckets chooses the buckets to compare key by key. It picks those that differed last time. It
 // adds one more in rotation, so that even a constantly written bucket is eventually checked.
-func (c digestComparison) sampleRecentlyWrittenBuckets(class region.Class, busy []int) (chosen []int) {
-	for i, b := range busy {
+func (c digestComparison) sampleRecentlyWrittenBuckets(class region.Class, buckets []int) (chosen []int) {
+	for i, b := range buckets {
 		suspect := slices.ContainsFunc(c.previousDifferences, func(d DivergedRecord) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
-		if suspect || i == c.round%len(busy) {
+		if suspect || i == c.comparisonNumber%len(buckets) {
 			chosen = append(chosen, b)
 		}
 	}
@@ -147,6 +147,6 @@ func (c digestComparison) fetchDigestsAndRecentWrites(ctx context.Context, class
 	return digests, written, err == nil
 }
 
-func allEqual(digests []region.Digest, part func(region.Digest) string) bool {
-	return !slices.ContainsFunc(digests, func(d region.Digest) bool { return part(d) != part(digests[0]) })
+func allEqual(digests []region.Digest, field func(region.Digest) string) bool {
+	return !slices.ContainsFunc(digests, func(d region.Digest) bool { return field(d) != field(digests[0]) })
 }

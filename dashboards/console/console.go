@@ -16,14 +16,14 @@ import (
 
 // Console serves the web console and its data.
 type Console struct {
-	cfg          Config
-	topology     *topology.Topology
-	hub          *broadcastHub
-	routes       http.Handler
-	faultSlots   chan struct{} // a semaphore for fault commands in progress
-	requestSlots chan struct{} // a semaphore that limits the browser requests waiting for regions
-	client       *http.Client  // sends requests to regions on behalf of the browser
-	load         *loadRunner
+	cfg              Config
+	topology         *topology.Topology
+	hub              *broadcastHub
+	routes           http.Handler
+	faultSemaphore   chan struct{} // a semaphore for fault commands in progress
+	requestSemaphore chan struct{} // a semaphore that limits the browser requests waiting for regions
+	client           *http.Client  // sends requests to regions on behalf of the browser
+	load             *loadRunner
 }
 
 // New validates cfg and returns a console for the regions of the topology.
@@ -35,7 +35,7 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	if cfg.PinnedPrefixes == nil {
 		cfg.PinnedPrefixes = func() region.Pins { return top.Pins }
 	}
-	c := &Console{cfg: cfg, topology: top, hub: newBroadcastHub(), faultSlots: make(chan struct{}, maxConcurrentFaults), requestSlots: make(chan struct{}, maxConcurrentRegionRequests)}
+	c := &Console{cfg: cfg, topology: top, hub: newBroadcastHub(), faultSemaphore: make(chan struct{}, maxConcurrentFaults), requestSemaphore: make(chan struct{}, maxConcurrentRegionRequests)}
 	c.client = &http.Client{Transport: sizeLimitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
 	c.load = &loadRunner{generate: cfg.GenerateLoad}
 	c.routes = c.newMux()

@@ -166,7 +166,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").StreamConnected
 	})
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	for range 5 {
 		w.OK(t, "us", "POST", "/batch", strings.Repeat(`{"op":"counter.incr","key":"a"}`+"\n", 10))
 	}
@@ -212,13 +212,13 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.LagSeconds == nil && l.UnappliedEntries == 1
 	})
 	page.until("the other two are compared", func(s console.Snapshot) bool {
-		return s.Convergence.Verdict == console.VerdictRespondersEqual && len(s.Convergence.Digests) == 2
+		return s.Convergence.Verdict == console.VerdictReachableRegionsEqual && len(s.Convergence.Digests) == 2
 	})
 	w.Start(t, "eu")
 	page.until("eu serves and lacks nothing", func(s console.Snapshot) bool {
 		return s.Regions[1].Ready && link(s, "us", "eu").UnappliedEntries == 0
 	})
-	if !page.hasEvent(console.EventDown, "eu is unreachable") || !page.hasEvent(console.EventUp, "eu") {
+	if !page.hasEvent(console.EventProcessDown, "eu is unreachable") || !page.hasEvent(console.EventProcessUp, "eu") {
 		t.Errorf("eu's absence is not reported: %+v", page.events)
 	}
 }
@@ -249,7 +249,7 @@ func is(known *float64, want float64) bool { return known != nil && *known == wa
 func TestConsole_ReportsALostWriteOnce(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	page := watch(t, serve(t, w))
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "us", "PUT", "/profile/p", `"from us"`)
 	w.OK(t, "eu", "PUT", "/profile/p", `"`+strings.Repeat("ü", 1000)+`"`)
 	w.Heal(t, "us", "eu")

@@ -37,24 +37,24 @@ func (d DivergedRecord) String() string {
 
 // The possible results of comparing the regions' data.
 const (
-	VerdictUnknown         = "unknown" // fewer than two regions responded
-	VerdictEqual           = "equal"   // all regions responded, and hold the same data apart from writes in transit
-	VerdictRespondersEqual = "partly"  // the regions that responded hold the same data, but not all responded
-	VerdictBehind          = "behind"  // no difference was found, but a region is lagging or a class could not be compared
-	VerdictDiverged        = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
+	VerdictUnknown               = "unknown" // fewer than two regions responded
+	VerdictEqual                 = "equal"   // all regions responded, and hold the same data apart from writes in transit
+	VerdictReachableRegionsEqual = "partly"  // the regions that responded hold the same data, but not all responded
+	VerdictBehind                = "behind"  // no difference was found, but a region is lagging or a class could not be compared
+	VerdictDiverged              = "broken"  // regions differ although they applied the same writes, which violates convergence (I7)
 )
 
 // verdict summarizes the comparison as one of the Verdict constants.
-func (a Convergence) verdict(regions int, late bool) string {
+func (a Convergence) verdict(regionCount int, anyLagging bool) string {
 	switch {
 	case len(a.Digests) < 2:
 		return VerdictUnknown
 	case len(a.Differences) > 0:
 		return VerdictDiverged
-	case late || a.ComparedFraction == 0 || len(a.SkippedClasses) > 0:
+	case anyLagging || a.ComparedFraction == 0 || len(a.SkippedClasses) > 0:
 		return VerdictBehind
-	case len(a.Digests) < regions:
-		return VerdictRespondersEqual
+	case len(a.Digests) < regionCount:
+		return VerdictReachableRegionsEqual
 	}
 	return VerdictEqual
 }
@@ -64,11 +64,11 @@ type convergenceChecker struct {
 	minInterval, maxInterval time.Duration
 	pollers                  []*regionPoller
 
-	running       sync.WaitGroup
-	pendingResult chan comparisonResult // nil unless a comparison is running
-	nextRun       time.Time             // when the next comparison may start
-	round         int
-	latest        Convergence
+	running         sync.WaitGroup
+	pendingResult   chan comparisonResult // nil unless a comparison is running
+	nextRun         time.Time             // when the next comparison may start
+	comparisonCount int
+	latest          Convergence
 }
 
 type comparisonResult struct {
@@ -79,9 +79,9 @@ type comparisonResult struct {
 // digestTimeout limits the time to fetch the regions' digests. The search for differing keys has the same limit.
 const digestTimeout = time.Minute
 
-// poll returns the result of the latest comparison of the regions' data. If the next comparison is due, poll starts it
+// latestResultAndStartIfDue returns the result of the latest comparison of the regions' data. If the next comparison is due, poll starts it
 // in the background for the regions that are responding.
-func (c *convergenceChecker) poll(ctx context.Context, responding []bool, late bool) Convergence {
+func (c *convergenceChecker) latestResultAndStartIfDue(ctx context.Context, responding []bool, anyLagging bool) Convergence {
 	select {
 	case last := <-c.pendingResult:
 		c.latest, c.pendingResult = last.convergence, nil
@@ -90,15 +90,15 @@ func (c *convergenceChecker) poll(ctx context.Context, responding []bool, late b
 	}
 	if c.pendingResult == nil && !time.Now().Before(c.nextRun) {
 		c.pendingResult = make(chan comparisonResult, 1)
-		c.round++
-		run := digestComparison{round: c.round, previousDifferences: c.latest.Differences}
-		c.running.Go(func() { c.pendingResult <- c.compare(ctx, run, responding, late) })
+		c.comparisonCount++
+		run := digestComparison{comparisonNumber: c.comparisonCount, previousDifferences: c.latest.Differences}
+		c.running.Go(func() { c.pendingResult <- c.compare(ctx, run, responding, anyLagging) })
 	}
 	return c.latest
 }
 
 // compare fetches each region's data digests, and searches for the differing records wherever the digests disagree.
-func (c *convergenceChecker) compare(ctx context.Context, run digestComparison, responding []bool, late bool) comparisonResult {
+func (c *convergenceChecker) compare(ctx context.Context, run digestComparison, responding []bool, anyLagging bool) comparisonResult {
 	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []DivergedRecord{}} // empty slices, so that they encode as [] and not as null
 	digests, took := c.fetchDigests(ctx, responding)
 	for i, d := range digests {
@@ -112,7 +112,7 @@ func (c *convergenceChecker) compare(ctx context.Context, run digestComparison, 
 		run.compareAllClasses(ctx, &a)
 		took += time.Since(begun)
 	}
-	a.Verdict = a.verdict(len(c.pollers), late)
+	a.Verdict = a.verdict(len(c.pollers), anyLagging)
 	return comparisonResult{a, took}
 }
 

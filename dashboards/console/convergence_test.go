@@ -27,7 +27,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 		w.OK(t, "us", "PUT", "/profile/"+key, `1`)
 	}
 	w.WaitConverged(t)
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/batch", strings.Join([]string{
 		`{"op":"profile.put","key":"hot","value":1}`, `{"op":"profile.delete","key":"gone"}`, `{"op":"counter.incr","key":"hot"}`,
 		`{"op":"tags.add","key":"hot","tag":"a"}`, `{"op":"prefs.patch","key":"hot","value":{"a":1}}`, `{"op":"text.splice","key":"hot","insert":"a"}`,
@@ -94,7 +94,7 @@ func TestLinks_SayWhoRelays(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
 	page := watch(t, serve(t, w))
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("ap has passed the write on", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")

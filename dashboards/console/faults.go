@@ -67,8 +67,8 @@ func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	select {
-	case c.faultSlots <- struct{}{}:
-		defer func() { <-c.faultSlots }()
+	case c.faultSemaphore <- struct{}{}:
+		defer func() { <-c.faultSemaphore }()
 	default:
 		problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d faults are being done: wait for one of them.", maxConcurrentFaults))
 		return
@@ -96,7 +96,7 @@ func (r faultRequest) validate() string {
 
 // runChaos runs the requested fault injection command, and returns its message and an HTTP status. The command
 // continues if the browser disconnects, because an interrupted fault might be partly applied.
-func (c *Console) runChaos(ctx context.Context, r faultRequest) (said string, status int) {
+func (c *Console) runChaos(ctx context.Context, r faultRequest) (message string, status int) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.cfg.FaultTimeout)
 	defer cancel()
 	var stdout, stderr bytes.Buffer

@@ -40,17 +40,17 @@ func (g *snapshotGatherer) close() {
 	g.client.CloseIdleConnections()
 }
 
-// gatherTimeout is how long regions, routers and toxiproxy may take to respond.
-const gatherTimeout = time.Second
+// snapshotGatherTimeout is how long regions, routers and toxiproxy may take to respond.
+const snapshotGatherTimeout = time.Second
 
 // gather polls all regions, routers and toxiproxy concurrently, and returns a snapshot.
 func (g *snapshotGatherer) gather(ctx context.Context) *Snapshot {
-	asked, cancel := context.WithTimeout(ctx, gatherTimeout)
+	asked, cancel := context.WithTimeout(ctx, snapshotGatherTimeout)
 	defer cancel()
 	s := &Snapshot{At: time.Now()}
-	var wires []ProxyLink
+	var proxyLinks []ProxyLink
 	var wg sync.WaitGroup
-	wg.Go(func() { wires, s.LinksError = g.fetchProxyLinks(asked) })
+	wg.Go(func() { proxyLinks, s.LinksError = g.fetchProxyLinks(asked) })
 	results := forEachRegion(g.pollers, func(from *regionPoller) pollResult { return from.poll(asked) })
 	wg.Wait()
 	responding := make([]bool, len(results))
@@ -61,8 +61,8 @@ func (g *snapshotGatherer) gather(ctx context.Context) *Snapshot {
 		responding[i] = a.err == nil
 	}
 	s.Conflicts = newestConflicts(s.Conflicts)
-	s.Links = g.buildLinks(s.At, results, wires)
-	s.Convergence = g.convergenceChecker.poll(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
+	s.Links = g.buildLinks(s.At, results, proxyLinks)
+	s.Convergence = g.convergenceChecker.latestResultAndStartIfDue(ctx, responding, slices.ContainsFunc(s.Links, Link.isLagging))
 	s.Events = g.detector.detect(s)
 	s.Links = markLinksOfDownRegions(s.Links, s.Regions) // must follow event detection, which would otherwise report these links as cut
 	return s
@@ -72,24 +72,24 @@ func (g *snapshotGatherer) fetchProxyLinks(ctx context.Context) ([]ProxyLink, st
 	if g.cfg.FetchProxyLinks == nil {
 		return nil, ""
 	}
-	wires, err := g.cfg.FetchProxyLinks(ctx)
+	proxyLinks, err := g.cfg.FetchProxyLinks(ctx)
 	if err != nil {
 		return nil, err.Error()
 	}
-	return wires, ""
+	return proxyLinks, ""
 }
 
 func (s *regionPoller) summarize(a pollResult) Region {
-	r := Region{Name: s.region.Name, Peers: []Peer{}}
+	r := Region{Name: s.region.Name, Peers: []PeerStatus{}}
 	if a.err != nil {
-		r.Error = shortReason(a.err)
+		r.Error = shortErrorMessage(a.err)
 		return r
 	}
 	r.Ready, r.NotReadyReason, r.Isolated, r.Recovery = a.status.Ready, a.status.NotReadyReason, a.status.Isolated, a.status.Recovery
 	r.VersionVector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
 	for _, p := range a.status.Peers {
 		behind := a.status.Head.Seq - min(p.AppliedSeq, a.status.Head.Seq)
-		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, UnappliedEntries: behind, RetainedLogBytes: p.RetainedLogBytes})
+		r.Peers = append(r.Peers, PeerStatus{Region: p.Region, Reachable: p.Reachable, UnappliedEntries: behind, RetainedLogBytes: p.RetainedLogBytes})
 	}
 	if a.hasMetrics {
 		s.samples.fillTrafficStats(&r)
@@ -99,13 +99,13 @@ func (s *regionPoller) summarize(a pollResult) Region {
 
 // buildLinks returns the state and lag of every directed link, by comparing the head of each log with what the other
 // regions have applied.
-func (g *snapshotGatherer) buildLinks(at time.Time, results []pollResult, wires []ProxyLink) []Link {
-	ends := crdt.Vector{}
+func (g *snapshotGatherer) buildLinks(at time.Time, results []pollResult, proxyLinks []ProxyLink) []Link {
+	logHeads := crdt.Vector{}
 	for i, a := range results {
 		if a.err == nil {
 			o := crdt.Origin{Region: a.status.Region, Epoch: a.status.Epoch}
-			ends.Join(a.vector)
-			ends[o] = max(ends[o], a.status.Head.Seq)
+			logHeads.Join(a.vector)
+			logHeads[o] = max(logHeads[o], a.status.Head.Seq)
 			g.logGrowths[i].observeHead(at, a.status.Head.Seq)
 			g.logHeadHistories[i].add(o, logHead{a.status.Head.Seq, a.status.Head.Ordinal})
 		}
@@ -115,8 +115,8 @@ func (g *snapshotGatherer) buildLinks(at time.Time, results []pollResult, wires 
 		for j, to := range g.topology.RegionNames() {
 			if i != j {
 				l := Link{From: from, To: to, State: "unknown"}
-				l.setNetworkState(wires)
-				l.setBacklog(ends, &g.logHeadHistories[i], results[i], results[j])
+				l.setNetworkState(proxyLinks)
+				l.setBacklog(logHeads, &g.logHeadHistories[i], results[i], results[j])
 				if results[j].err == nil {
 					l.setLag(results[j].status, g.topology.Relay)
 					*l.LagSeconds = max(*l.LagSeconds, g.logGrowths[i].estimateBacklogSeconds(l.UnappliedEntries))
@@ -130,9 +130,9 @@ func (g *snapshotGatherer) buildLinks(at time.Time, results []pollResult, wires 
 
 // setNetworkState sets the link's state, RTT and jitter from toxiproxy. A link has one proxy per protocol, and the
 // worst values are used.
-func (l *Link) setNetworkState(wires []ProxyLink) {
+func (l *Link) setNetworkState(proxyLinks []ProxyLink) {
 	var rtt, jitter time.Duration
-	for _, w := range wires {
+	for _, w := range proxyLinks {
 		if w.From != l.From || w.To != l.To {
 			continue
 		}
@@ -146,19 +146,19 @@ func (l *Link) setNetworkState(wires []ProxyLink) {
 
 // setBacklog sets the numbers of log entries and writes that the receiving region has not applied. If the receiver did
 // not respond to the console, the numbers come from the sending region's status.
-func (l *Link) setBacklog(ends crdt.Vector, written *logHeadHistory, from, to pollResult) {
+func (l *Link) setBacklog(logHeads crdt.Vector, history *logHeadHistory, from, to pollResult) {
 	switch {
 	case to.err == nil:
 		for _, up := range to.status.Links {
 			l.StreamConnected = l.StreamConnected || up.Region == l.From && up.Up
 		}
-		l.UnappliedEntries = countMissingEntries(ends, to.vector, l.From)
-		l.UnappliedWrites = max(l.UnappliedEntries, written.writesAfter(to.vector[written.origin]))
+		l.UnappliedEntries = countMissingEntries(logHeads, to.vector, l.From)
+		l.UnappliedWrites = max(l.UnappliedEntries, history.estimateWritesAfter(to.vector[history.origin]))
 	case from.err == nil:
 		for _, p := range from.status.Peers {
 			if p.Region == l.To {
 				l.UnappliedEntries = from.status.Head.Seq - min(p.AppliedSeq, from.status.Head.Seq)
-				l.UnappliedWrites = max(l.UnappliedEntries, written.writesAfter(p.AppliedSeq))
+				l.UnappliedWrites = max(l.UnappliedEntries, history.estimateWritesAfter(p.AppliedSeq))
 			}
 		}
 	}

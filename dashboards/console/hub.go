@@ -27,11 +27,11 @@ type broadcastHub struct {
 }
 
 const (
-	maxWatchers        = 64
-	maxRecentSnapshots = 300              // five minutes of snapshots
-	maxRecentBytes     = 8 << 20          // kept small, because the console shares the router's memory
-	maxUnreadSnapshots = 8                // a subscriber with more unread snapshots is disconnected
-	pollTimeout        = 70 * time.Second // over a minute, because a hidden browser tab may poll only once a minute
+	maxWatchers               = 64
+	maxRecentSnapshots        = 300              // five minutes of snapshots
+	maxRecentBytes            = 8 << 20          // kept small, because the console shares the router's memory
+	maxUnreadSnapshots        = 8                // a subscriber with more unread snapshots is disconnected
+	pollingBrowserIdleTimeout = 70 * time.Second // over a minute, because a hidden browser tab may poll only once a minute
 )
 
 func newBroadcastHub() *broadcastHub {
@@ -40,7 +40,7 @@ func newBroadcastHub() *broadcastHub {
 
 // subscribe returns the buffered snapshots after lastSeenID, and a channel for future snapshots. The channel is closed
 // if the subscriber falls behind. ok is false if there are too many subscribers or the hub is closed.
-func (h *broadcastHub) subscribe(last int64) (missed []encodedSnapshot, next chan encodedSnapshot, ok bool) {
+func (h *broadcastHub) subscribe(lastSeenID int64) (missed []encodedSnapshot, next chan encodedSnapshot, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed || len(h.watchers) == maxWatchers {
@@ -52,7 +52,7 @@ func (h *broadcastHub) subscribe(last int64) (missed []encodedSnapshot, next cha
 	case h.watcherJoined <- struct{}{}:
 	default:
 	}
-	i := slices.IndexFunc(h.recentSnapshots, func(m encodedSnapshot) bool { return m.id > last })
+	i := slices.IndexFunc(h.recentSnapshots, func(m encodedSnapshot) bool { return m.id > lastSeenID })
 	if i < 0 {
 		i = len(h.recentSnapshots)
 	}
@@ -75,7 +75,7 @@ func (h *broadcastHub) dropWatcher(next chan encodedSnapshot) {
 func (h *broadcastHub) hasWatchers() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollTimeout
+	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollingBrowserIdleTimeout
 }
 
 // recordBrowserPoll notes that a browser is polling, so that the console keeps gathering snapshots.

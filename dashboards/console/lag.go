@@ -37,9 +37,9 @@ func (h *logHeadHistory) add(o crdt.Origin, now logHead) {
 	h.heads = append(h.heads, now)
 }
 
-// writesAfter estimates the number of writes in the log entries after seq, by interpolating between recorded log
+// estimateWritesAfter estimates the number of writes in the log entries after seq, by interpolating between recorded log
 // lengths.
-func (h *logHeadHistory) writesAfter(seq uint64) uint64 {
+func (h *logHeadHistory) estimateWritesAfter(seq uint64) uint64 {
 	if len(h.heads) == 0 {
 		return 0
 	}
@@ -78,9 +78,9 @@ func (p logGrowth) estimateBacklogSeconds(n uint64) float64 {
 }
 
 // countMissingEntries returns how many of sourceRegion's log entries a receiver has not applied.
-func countMissingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
-	for o, seq := range ends {
-		if have := applied[o]; o.Region == from && have < seq {
+func countMissingEntries(logHeads, applied crdt.Vector, sourceRegion string) (entries uint64) {
+	for o, seq := range logHeads {
+		if have := applied[o]; o.Region == sourceRegion && have < seq {
 			entries += seq - have
 		}
 	}
@@ -101,7 +101,7 @@ func (l *Link) setLag(to region.Status, relay topology.Relay) {
 	}
 	for _, p := range to.Peers {
 		if p.Region == l.From && l.ViaRegion != "" {
-			l.Relayed = relay.Enabled && p.LastReportSeconds >= relay.AfterUnreachableFor.Seconds()
+			l.Relayed = relay.Enabled && p.SecondsSinceLastReport >= relay.AfterUnreachableFor.Seconds()
 		}
 	}
 }

@@ -20,9 +20,9 @@ func (c *Console) serveDemoText(w http.ResponseWriter, r *http.Request) {
 
 // serveDemoTextEdit edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
 func (c *Console) serveDemoTextEdit(w http.ResponseWriter, r *http.Request) {
-	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxEditBytes))
+	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxTextEditBytes))
 	if err != nil {
-		problem.Write(w, http.StatusRequestEntityTooLarge, "too-large", fmt.Sprintf("Send an edit of at most %d bytes.", data.MaxEditBytes))
+		problem.Write(w, http.StatusRequestEntityTooLarge, "too-large", fmt.Sprintf("Send an edit of at most %d bytes.", data.MaxTextEditBytes))
 		return
 	}
 	splice := request.Splice(demoTextKey, request.Edit{})
@@ -32,7 +32,7 @@ func (c *Console) serveDemoTextEdit(w http.ResponseWriter, r *http.Request) {
 
 // forwardDemoTextRequest sends a request to the region named in the path, and copies the response. It bypasses the
 // simulated network, so it works during an injected partition.
-func (c *Console) forwardDemoTextRequest(w http.ResponseWriter, r *http.Request, asked request.Request) {
+func (c *Console) forwardDemoTextRequest(w http.ResponseWriter, r *http.Request, regionRequest request.Request) {
 	region, err := c.topology.Region(r.PathValue("region"))
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
@@ -40,10 +40,10 @@ func (c *Console) forwardDemoTextRequest(w http.ResponseWriter, r *http.Request,
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), replyTimeout)
 	defer cancel()
-	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.topology), DisableKeepAlives: true}}, "http://"+region.HTTP)
+	resp, body, err := regionRequest.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.topology), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {
 		problem.Write(w, http.StatusGatewayTimeout, "unknown-outcome",
-			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, shortReason(err)))
+			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, shortErrorMessage(err)))
 		return
 	}
 	w.Header().Set("Content-Type", resp.Header.Get("Content-Type"))

@@ -21,7 +21,7 @@ type regionPoller struct {
 	client        *http.Client
 	metricsWindow time.Duration
 
-	samples           sampleWindow
+	samples           metricsSampleWindow
 	lastConflictCount float64 // the region's conflict counter when conflicts were last listed; -1 initially
 	lastConflictID    int64   // the sequential id of the newest conflict fetched so far
 }
@@ -45,7 +45,7 @@ func (s *regionPoller) poll(ctx context.Context) pollResult {
 	wg.Go(func() { a.hasMetrics = s.scrapeMetrics(ctx) == nil })
 	wg.Go(func() {
 		if err := s.getJSON(ctx, s.region.Router, "/router/status", &a.router); err != nil {
-			a.router.Error = shortReason(err)
+			a.router.Error = shortErrorMessage(err)
 		}
 	})
 	wg.Wait()
@@ -119,8 +119,8 @@ func (s *regionPoller) getJSON(ctx context.Context, address, path string, into a
 	return request.GetJSON(ctx, s.client, "http://"+address, path, into)
 }
 
-// shortReason returns the message of the innermost wrapped error, which is short enough for a table cell.
-func shortReason(err error) string {
+// shortErrorMessage returns the message of the innermost wrapped error, which is short enough for a table cell.
+func shortErrorMessage(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}

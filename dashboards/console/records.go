@@ -18,9 +18,9 @@ import (
 // pageSize is the number of records in a page of a list.
 const pageSize = 12
 
-// serveList responds with a page of records from the first region that can serve it. Keys that are pinned to a region
+// serveRecordList responds with a page of records from the first region that can serve it. Keys that are pinned to a region
 // must not leave that region (I11). So a remote region is skipped if the query or the result could contain such a key.
-func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveRecordList(w http.ResponseWriter, r *http.Request) {
 	class, ok := parseClassParam(w, r)
 	if !ok {
 		return
@@ -29,7 +29,7 @@ func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 	homes := slices.Collect(maps.Values(c.cfg.PinnedPrefixes().Overlapping(of.Prefix)))
 	names := c.cfg.PinnedPrefixes().IsPinned(class, of.Prefix) || c.cfg.PinnedPrefixes().IsPinned(class, of.After)
 	reply := errorReply(c.topology.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
-	for _, from := range c.regionsOwnFirst() {
+	for _, from := range c.regionsWithLocalFirst() {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
 			continue
 		}
@@ -40,8 +40,8 @@ func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, reply)
 }
 
-// regionsOwnFirst returns all regions, with the console's own region first.
-func (c *Console) regionsOwnFirst() []topology.Region {
+// regionsWithLocalFirst returns all regions, with the console's own region first.
+func (c *Console) regionsWithLocalFirst() []topology.Region {
 	regions := slices.Clone(c.topology.Regions)
 	if i := slices.IndexFunc(regions, func(r topology.Region) bool { return r.Name == c.cfg.Region }); i > 0 {
 		regions[0], regions[i] = regions[i], regions[0]
@@ -124,8 +124,8 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	var asked batchLine
-	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.stringField("key") == "" {
-		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxEditBytes))
+	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxTextEditBytes)).Decode(&asked) != nil || asked.stringField("key") == "" {
+		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxTextEditBytes))
 		return
 	}
 	class, _, _ := strings.Cut(asked.stringField("op"), ".")

@@ -51,7 +51,7 @@ func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	replied(t, got[[]console.RegionReply](t, c, "GET", "owners", "")[1], 200, `"homes"`)
 	replied(t, got[[]console.RegionReply](t, c, "GET", "erasures", "")[1], 200, `"erasures":[]`)
 
-	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	replied(t, write("us", "{\"op\":\"profile.put\",\n\"key\":\"a/b\",\"value\":{\"name\":\"Ada\",\"city\":\"<Boston>\"}}"), 200, "")
 	replied(t, write("eu", `{"op":"profile.put","key":"a/b","value":{"name":"Ada","zip":10115}}`), 200, "")
 	both := read("class=profile&key=a%2Fb")

@@ -31,8 +31,8 @@ func (c *Console) newMux() http.Handler {
 	}
 	mux.HandleFunc("GET /{$}", serveIndex) // the router passes "/" to the console only for requests from browsers
 	mux.HandleFunc("GET /console/{$}", serveIndex)
-	mux.HandleFunc("/console", c.serveUnmatched)
-	mux.HandleFunc("/console/", c.serveUnmatched)
+	mux.HandleFunc("/console", c.serveUnknownRoute)
+	mux.HandleFunc("/console/", c.serveUnknownRoute)
 	return mux
 }
 
@@ -48,13 +48,13 @@ func (c *Console) routeTable() map[string]http.Handler {
 		"GET /console/note/{region}":  c.withAccessCheck(c.serveDemoText),
 		"POST /console/note/{region}": c.withAccessCheck(c.serveDemoTextEdit),
 
-		"GET /console/records":          c.withAccessCheckAndLimit(c.serveList),
-		"GET /console/record":           c.withAccessCheckAndLimit(c.serveRecord),
-		"POST /console/record/{region}": c.withAccessCheckAndLimit(c.serveWrite),
-		"GET /console/lost":             c.withAccessCheckAndLimit(c.serveConflicts),
-		"POST /console/restore/{id}":    c.withAccessCheckAndLimit(c.serveRestoreLostWrite),
-		"GET /console/owners":           c.withAccessCheckAndLimit(c.fanOutHandler("/world")),
-		"GET /console/erasures":         c.withAccessCheckAndLimit(c.fanOutHandler("/erasures")),
+		"GET /console/records":          c.withAccessCheckAndConcurrencyLimit(c.serveRecordList),
+		"GET /console/record":           c.withAccessCheckAndConcurrencyLimit(c.serveRecord),
+		"POST /console/record/{region}": c.withAccessCheckAndConcurrencyLimit(c.serveWrite),
+		"GET /console/lost":             c.withAccessCheckAndConcurrencyLimit(c.serveConflicts),
+		"POST /console/restore/{id}":    c.withAccessCheckAndConcurrencyLimit(c.serveRestoreLostWrite),
+		"GET /console/owners":           c.withAccessCheckAndConcurrencyLimit(c.fanOutHandler("/world")),
+		"GET /console/erasures":         c.withAccessCheckAndConcurrencyLimit(c.fanOutHandler("/erasures")),
 	}
 	if c.cfg.GenerateLoad != nil {
 		routes["POST /console/load"] = c.withAccessCheck(c.load.handler(c.load.start))
@@ -70,8 +70,8 @@ func serveIndex(w http.ResponseWriter, r *http.Request) {
 	http.ServeFileFS(w, r, pageAssets, "page/console.html")
 }
 
-// serveUnmatched responds with 404 or 405 to a request that matches no route.
-func (c *Console) serveUnmatched(w http.ResponseWriter, r *http.Request) {
+// serveUnknownRoute responds with 404 or 405 to a request that matches no route.
+func (c *Console) serveUnknownRoute(w http.ResponseWriter, r *http.Request) {
 	allowed := []string{"GET", "HEAD"}
 	switch {
 	case r.URL.Path == "/console/faults" && c.cfg.ChaosProgram != "":

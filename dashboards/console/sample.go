@@ -55,12 +55,12 @@ func parseMetricsSample(at time.Time, text io.Reader) (metricsSample, error) {
 	return s, nil
 }
 
-// sampleWindow holds the samples of the last Config.MetricsWindow, oldest first.
-type sampleWindow []metricsSample
+// metricsSampleWindow holds the samples of the last Config.MetricsWindow, oldest first.
+type metricsSampleWindow []metricsSample
 
 // add appends a sample and drops those older than window. After a restart of the region or a gap in sampling, it drops
 // all earlier samples.
-func (s *sampleWindow) add(now metricsSample, window time.Duration) {
+func (s *metricsSampleWindow) add(now metricsSample, window time.Duration) {
 	if n := len(*s); n > 0 {
 		last := (*s)[n-1]
 		if last.committedWrites > now.committedWrites || now.at.Sub(last.at) > window {
@@ -75,7 +75,7 @@ func (s *sampleWindow) add(now metricsSample, window time.Duration) {
 
 // fillTrafficStats sets the region's request rates and latency quantiles from the difference between the first and the
 // last sample.
-func (s sampleWindow) fillTrafficStats(r *Region) {
+func (s metricsSampleWindow) fillTrafficStats(r *Region) {
 	if len(s) < 2 {
 		return
 	}
@@ -83,8 +83,8 @@ func (s sampleWindow) fillTrafficStats(r *Region) {
 	elapsed := last.at.Sub(first.at).Seconds()
 	rate := func(a, b float64) *float64 { return new(math.Max(0, b-a) / elapsed) }
 	reads, writes := last.readLatency.Since(first.readLatency), last.writeLatency.Since(first.writeLatency)
-	r.Reads = Traffic{Rate: rate(0, float64(reads.Count())), P50: nilIfNaN(reads.Quantile(.5)), P99: nilIfNaN(reads.Quantile(.99))}
-	r.Writes = Traffic{Rate: rate(first.committedWrites, last.committedWrites), P50: nilIfNaN(writes.Quantile(.5)), P99: nilIfNaN(writes.Quantile(.99))}
+	r.Reads = TrafficStats{Rate: rate(0, float64(reads.Count())), P50: nilIfNaN(reads.Quantile(.5)), P99: nilIfNaN(reads.Quantile(.99))}
+	r.Writes = TrafficStats{Rate: rate(first.committedWrites, last.committedWrites), P50: nilIfNaN(writes.Quantile(.5)), P99: nilIfNaN(writes.Quantile(.99))}
 	r.FailuresPerSecond, r.ConflictsPerSecond = rate(first.failedRequests, last.failedRequests), rate(first.lostWrites, last.lostWrites)
 }
 

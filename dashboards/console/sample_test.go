@@ -27,7 +27,7 @@ func TestSamples_AreNotAveragedOverAGap(t *testing.T) {
 		{[]step{{0, 100}, {1, 3}}, nil},
 	}
 	for i, c := range cases {
-		var s sampleWindow
+		var s metricsSampleWindow
 		for _, step := range c.steps {
 			s.add(metricsSample{at: begun.Add(time.Duration(step.second) * time.Second), committedWrites: step.committed}, 5*time.Second)
 		}
@@ -66,7 +66,7 @@ func TestComparer_WaitsOnlyForRespondingRegions(t *testing.T) {
 		at := time.Now()
 		c := &convergenceChecker{minInterval: 3 * time.Second, maxInterval: 5 * time.Minute, pendingResult: make(chan comparisonResult, 1)}
 		c.pendingResult <- comparisonResult{Convergence{At: at}, took}
-		c.poll(context.Background(), nil, false)
+		c.latestResultAndStartIfDue(context.Background(), nil, false)
 		if got := c.nextRun.Sub(at); got != want {
 			t.Errorf("after %v: due in %v, want %v", took, got, want)
 		}

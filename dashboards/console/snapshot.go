@@ -49,24 +49,24 @@ type Region struct {
 	VersionVector      string                `json:"version_vector"`
 	BlockedOn          map[string]string     `json:"blocked_on,omitempty"`
 	Problems           []region.Problem      `json:"problems,omitempty"`
-	Peers              []Peer                `json:"peers"`
-	Reads              Traffic               `json:"reads"`
-	Writes             Traffic               `json:"writes"`
+	Peers              []PeerStatus          `json:"peers"`
+	Reads              TrafficStats          `json:"reads"`
+	Writes             TrafficStats          `json:"writes"`
 	FailuresPerSecond  *float64              `json:"failed_per_second"`    // the rate of 5xx responses
 	ConflictsPerSecond *float64              `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
 }
 
-// Peer is one region's view of another region.
-type Peer struct {
+// PeerStatus is one region's view of another region.
+type PeerStatus struct {
 	Region           string `json:"region"`
 	Reachable        bool   `json:"reachable"`
 	UnappliedEntries uint64 `json:"entries"` // the entries of the reporting region's log that the peer has not applied
 	RetainedLogBytes int64  `json:"held_bytes"`
 }
 
-// Traffic is the rate and latency of a region's requests over Config.MetricsWindow. The quantiles are nil if there were no
+// TrafficStats is the rate and latency of a region's requests over Config.MetricsWindow. The quantiles are nil if there were no
 // requests, and all fields are nil while the region's metrics are unavailable.
-type Traffic struct {
+type TrafficStats struct {
 	Rate *float64 `json:"per_second"`
 	P50  *float64 `json:"p50_seconds"`
 	P99  *float64 `json:"p99_seconds"`

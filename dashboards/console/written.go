@@ -15,7 +15,7 @@ import (
 )
 
 // maxLagEntriesForComparison is the replication lag above which the console skips comparing the regions' data.
-const maxComparableEntryLag = 5000
+const maxLagEntriesForComparison = 5000
 
 // recentlyWrittenKeys returns the keys whose writes had not reached all regions when the digests were computed. It
 // finds them in the replication logs.
@@ -65,7 +65,7 @@ func (s *regionPoller) readEntries(ctx context.Context, log crdt.Origin, after, 
 	if after == last {
 		return nil, nil
 	}
-	if last-after > maxComparableEntryLag {
+	if last-after > maxLagEntriesForComparison {
 		return nil, fmt.Errorf("regions differ by %d entries of %s", last-after, log)
 	}
 	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, after+1)

@@ -59,29 +59,29 @@ func (j *checker) checkBatches() {
 }
 
 // checkAtomicRead checks that a multi-record read shows each batch of group c entirely or not at all.
-func (j *checker) checkAtomicRead(c *batchGroup, look *atomicRequest) {
+func (j *checker) checkAtomicRead(c *batchGroup, read *atomicRequest) {
 	shown := recordsSnapshot{}
-	for _, o := range look.operations {
+	for _, o := range read.operations {
 		if o.succeeded() {
 			shown[o.recordID()] = &o.responseBody
 		}
 	}
 	if f := c.checkAtomicity(shown, j.finalState.SkipHandleChecks); f != nil {
-		j.batchAtomicity.addViolation(fmt.Sprintf("%s shows at one moment %s", look.request.ServedBy, f.text), append([]*operation{look.request}, f.citedOps...)...)
+		j.batchAtomicity.addViolation(fmt.Sprintf("%s shows at one moment %s", read.request.ServedBy, f.text), append([]*operation{read.request}, f.relatedOps...)...)
 	}
 }
 
 // checkFinalBatchState checks that the final state contains each batch of the group c entirely or not at all. It also
 // checks that no acknowledged batch that claimed or released a handle (unique name) is lost.
-func (j *checker) checkFinalBatchState(c *batchGroup, ends map[string]recordsSnapshot) {
+func (j *checker) checkFinalBatchState(c *batchGroup, finalByRegion map[string]recordsSnapshot) {
 	for _, region := range j.finalState.Regions {
-		for b := range c.appliedBatchesIn(ends[region]) {
+		for b := range c.appliedBatchesIn(finalByRegion[region]) {
 			j.appliedBatches[b] = true
 		}
 	}
 	for _, region := range j.finalState.Regions {
-		if f := c.checkAtomicity(ends[region], j.finalState.SkipHandleChecks); f != nil {
-			j.batchAtomicity.addViolation(fmt.Sprintf("%s holds %s", region, f.text), f.citedOps...)
+		if f := c.checkAtomicity(finalByRegion[region], j.finalState.SkipHandleChecks); f != nil {
+			j.batchAtomicity.addViolation(fmt.Sprintf("%s holds %s", region, f.text), f.relatedOps...)
 			break
 		}
 	}
@@ -108,8 +108,8 @@ func (s *FinalState) snapshotsByRegion() map[string]recordsSnapshot {
 
 // appliedBatchesIn returns the batches that snapshot shows as applied, judging by the unique tag that each batch adds.
 // It returns nil if snapshot does not include the tags.
-func (c *batchGroup) appliedBatchesIn(shown recordsSnapshot) map[*atomicRequest]bool {
-	receipts := shown[valueID{workload.Tags, c.receiptsKey, ""}]
+func (c *batchGroup) appliedBatchesIn(snapshot recordsSnapshot) map[*atomicRequest]bool {
+	receipts := snapshot[valueID{workload.Tags, c.receiptsKey, ""}]
 	if receipts == nil {
 		return nil
 	}
@@ -124,22 +124,22 @@ func (c *batchGroup) appliedBatchesIn(shown recordsSnapshot) map[*atomicRequest]
 
 // checkAtomicity returns nil if snapshot shows each batch entirely or not at all. If skipHandles is true, it ignores
 // the records that rely on handles being unique.
-func (c *batchGroup) checkAtomicity(shown recordsSnapshot, unowned bool) *mismatch {
-	applied := c.appliedBatchesIn(shown)
+func (c *batchGroup) checkAtomicity(snapshot recordsSnapshot, skipHandles bool) *mismatch {
+	applied := c.appliedBatchesIn(snapshot)
 	if applied == nil {
 		return nil
 	}
 	for _, b := range c.batches {
 		if applied[b] && b.request.Outcome != measure.OK && !b.request.outcomeUnknown() {
-			return &mismatch{text: fmt.Sprintf("the receipt %s of a batch that was refused", b.receiptTag), citedOps: []*operation{b.request}}
+			return &mismatch{text: fmt.Sprintf("the receipt %s of a batch that was refused", b.receiptTag), relatedOps: []*operation{b.request}}
 		}
 	}
 	for _, at := range c.records {
 		s := batchWrites{writes: c.writesByRecord[at], appliedBatches: applied}
-		if shown[at] == nil || unowned && s.dependsOnHandles() {
+		if snapshot[at] == nil || skipHandles && s.dependsOnHandles() {
 			continue
 		}
-		if f := s.checkResponse(shown[at]); f != nil {
+		if f := s.checkResponse(snapshot[at]); f != nil {
 			f.text = fmt.Sprintf("in %v %s", at, f.text)
 			return f
 		}

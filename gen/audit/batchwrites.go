@@ -41,7 +41,7 @@ func (s batchWrites) mismatchf(format string, args ...any) *mismatch {
 	f := &mismatch{text: fmt.Sprintf(format, args...)}
 	for _, o := range slices.Backward(s.writes) {
 		if s.appliedBatches[o.parentRequest] {
-			f.citedOps = append(f.citedOps, o.parentRequest.request)
+			f.relatedOps = append(f.relatedOps, o.parentRequest.request)
 		}
 	}
 	return f
@@ -76,9 +76,9 @@ func (s batchWrites) checkAddedMembers(a *responseBody) *mismatch {
 		}
 		switch shown := views[member].present; {
 		case shown && !s.appliedBatches[o.parentRequest]:
-			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), citedOps: []*operation{o.parentRequest.request}}
+			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), relatedOps: []*operation{o.parentRequest.request}}
 		case !shown && s.appliedBatches[o.parentRequest]:
-			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), citedOps: []*operation{o.parentRequest.request}}
+			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), relatedOps: []*operation{o.parentRequest.request}}
 		}
 	}
 	return nil

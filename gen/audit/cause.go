@@ -11,8 +11,8 @@ import (
 // logWrites holds the acknowledged writes of one region's log, in log order. It omits text edits, because their
 // responses do not reveal their exact log position.
 type logWrites struct {
-	writes       []*operation
-	lastSentUpTo []*operation // element i is the most recently sent write of writes[:i+1]
+	writes           []*operation
+	lastSentInPrefix []*operation // element i is the most recently sent write of writes[:i+1]
 }
 
 // groupByLog groups the acknowledged writes by the log that contains them.
@@ -34,7 +34,7 @@ func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
 			if latest == nil || o.StartNanos > latest.StartNanos {
 				latest = o
 			}
-			l.lastSentUpTo = append(l.lastSentUpTo, latest)
+			l.lastSentInPrefix = append(l.lastSentInPrefix, latest)
 		}
 	}
 	return logs
@@ -42,12 +42,12 @@ func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
 
 // lastWritesUpTo returns two of the writes in the first seq log entries: the last in log order, and the one that was
 // sent most recently.
-func (l *logWrites) lastWritesUpTo(seq uint64) (last, latest *operation) {
+func (l *logWrites) lastWritesUpTo(seq uint64) (lastInLog, lastSent *operation) {
 	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.servingLogHead.seq) - int(seq) })
 	if n == 0 {
 		return nil, nil
 	}
-	return l.writes[n-1], l.lastSentUpTo[n-1]
+	return l.writes[n-1], l.lastSentInPrefix[n-1]
 }
 
 // checkCausality checks that a version vector which covers an entry also covers the entry's dependencies (I6), and that
@@ -75,7 +75,7 @@ func (j *checker) checkCausality() {
 		}
 		if o.isRead() {
 			if f := j.checkRead(o, o.responseVector); f != nil && f.showsUnsentWrite {
-				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.citedOps, o)...)
+				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.relatedOps, o)...)
 			}
 		}
 	}

@@ -123,10 +123,10 @@ func (c *valueHistory) indexWrites() {
 // nil.
 //
 // It compares whole version vectors, because a removal that found nothing has no log position of its own.
-func (c *valueHistory) lastCoveredWrite(origin crdt.Origin, claim crdt.Vector, wanted func(*valueWrite) bool) *valueWrite {
+func (c *valueHistory) lastCoveredWrite(origin crdt.Origin, vector crdt.Vector, wanted func(*valueWrite) bool) *valueWrite {
 	log := c.ackedWritesByLog[origin]
-	for i := countWritesUpTo(log, claim[origin]) - 1; i >= 0; i-- {
-		if wanted(log[i]) && claim.Covers(log[i].responseVector) {
+	for i := countWritesUpTo(log, vector[origin]) - 1; i >= 0; i-- {
+		if wanted(log[i]) && vector.Covers(log[i].responseVector) {
 			return log[i]
 		}
 	}

@@ -20,7 +20,7 @@ type checker struct {
 	writeIndex           *writeIndex
 	finalState           *FinalState
 	linearizationTimeout time.Duration // the time limit of the linearizability search for one handle (unique name)
-	lostLogEnds          crdt.Vector   // the last surviving entry of each log whose region lost its disks
+	lastSurvivingSeqs    crdt.Vector   // the last surviving entry of each log whose region lost its disks
 	logEndsAtRecovery    crdt.Vector   // how much of each lost log the peers had when the log's region recovered
 	lostWrites           []LostWrite
 	appliedBatches       map[*atomicRequest]bool // the batches that are part of the final state
@@ -72,9 +72,9 @@ func newChecker(h *history.History, state *FinalState) (*checker, error) {
 	}
 	j := &checker{header: &h.Header, ops: ops, writeIndex: newWriteIndex(ops, state.MaxClockSkew), finalState: state, linearizationTimeout: linearizationTimeout}
 	if state.LogMayBeTruncated == nil {
-		j.lostLogEnds = j.inferLostLogEnds()
+		j.lastSurvivingSeqs = j.inferLastSurvivingSeqs()
 	} else {
-		j.lostLogEnds = j.findLostLogEnds()
+		j.lastSurvivingSeqs = j.findLastSurvivingSeqs()
 	}
 	j.logEndsAtRecovery = j.findLogEndsAtRecovery()
 	j.initProperties()
@@ -137,7 +137,7 @@ func (j *checker) checkFinalState() {
 		}
 		if f := j.writeIndex.checkResponse(at, &a.body, last); f != nil {
 			wrong[at] = true
-			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.finalState.describeRecord(a.Class, a.Key)), f.citedOps...)
+			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.finalState.describeRecord(a.Class, a.Key)), f.relatedOps...)
 		}
 	}
 	j.checkRegionsEqual(wrong, last)
@@ -149,24 +149,24 @@ func (j *checker) checkFinalState() {
 }
 
 // finalObservation describes a read of the final state. The read must reflect vector, and may reflect any write.
-func (j *checker) finalObservation(claim crdt.Vector) observation {
+func (j *checker) finalObservation(vector crdt.Vector) observation {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.StartedAt)) }
-	return observation{vector: claim, writesSentBefore: math.MaxInt64, readStart: since(j.finalState.ReadStart), readEnd: since(j.finalState.ReadEnd)}
+	return observation{vector: vector, writesSentBefore: math.MaxInt64, readStart: since(j.finalState.ReadStart), readEnd: since(j.finalState.ReadEnd)}
 }
 
 // checkRegionsEqual reports records that differ between regions, unless they may have expired while they were read.
-func (j *checker) checkRegionsEqual(wrong map[valueID]bool, last observation) {
+func (j *checker) checkRegionsEqual(alreadyReported map[valueID]bool, finalRead observation) {
 	first := map[valueID]*FinalRead{}
 	for i := range j.finalState.FinalReads {
 		a := &j.finalState.FinalReads[i]
 		at := valueID{a.Class, a.Key, ""}
 		p := j.finalStateProperty(a.Class)
 		switch {
-		case p == nil || wrong[at] || j.writeIndex.deletableRecords[at].mayExpireDuring(last):
+		case p == nil || alreadyReported[at] || j.writeIndex.deletableRecords[at].mayExpireDuring(finalRead):
 		case first[at] == nil:
 			first[at] = a
 		case !first[at].sameResultAs(a):
-			wrong[at] = true
+			alreadyReported[at] = true
 			p.addViolation(fmt.Sprintf("%v: the regions differ: %s", at, j.finalState.describeRecord(a.Class, a.Key)))
 		}
 	}
@@ -181,12 +181,12 @@ func (j *checker) checkReads() {
 		}
 		j.readConsistency.NumChecked++
 		if f := j.checkRead(o, o.responseVector); f != nil && !f.showsUnsentWrite {
-			j.readConsistency.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.responseVector), append(f.citedOps, o)...)
+			j.readConsistency.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.responseVector), append(f.relatedOps, o)...)
 		}
 	}
 }
 
 // checkRead checks that the response to the read o reflects every write covered by the given version vector.
-func (j *checker) checkRead(o *operation, claim crdt.Vector) *mismatch {
-	return j.writeIndex.checkResponse(o.recordID(), &o.responseBody, observation{vector: claim, writesSentBefore: o.EndNanos, readStart: o.StartNanos, readEnd: o.EndNanos})
+func (j *checker) checkRead(o *operation, vector crdt.Vector) *mismatch {
+	return j.writeIndex.checkResponse(o.recordID(), &o.responseBody, observation{vector: vector, writesSentBefore: o.EndNanos, readStart: o.StartNanos, readEnd: o.EndNanos})
 }

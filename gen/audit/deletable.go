@@ -21,7 +21,7 @@ type deletableRecord struct {
 	deletionsAndTagRemovals []*operation // the operations that may leave the record absent: deletions, and removals of tags
 	recreatingWrites        []*operation // the writes that certainly found the record deleted; only for counters and sets that have expiries
 	recreationsNearExpiry   []*operation // the writes that may have recreated a deleted counter or set just before its expiry
-	expiryRelations
+	expiryPredicateCache
 }
 
 // writeSurvival says whether a write survives the deletions of its record.
@@ -53,7 +53,7 @@ func newDeletableRecords(ops []*operation, skew time.Duration) map[valueID]*dele
 		}
 	}
 	for _, m := range all {
-		m.memoizeExpiryRelations()
+		m.initExpiryPredicateCache()
 		if !m.rules.deletionWins && len(m.expirySetters) > 0 {
 			m.recreatingWrites = slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool { return !m.isRecreatedBy(w) })
 			m.recreationsNearExpiry = m.findRecreationsNearExpiry()
@@ -87,7 +87,7 @@ func (m *deletableRecord) checkResponse(members []*valueHistory, a *responseBody
 		first = cmp.Or(first, wrong)
 	}
 	first.text = "(without the writes that its deletions and expiries have removed) " + first.text
-	first.citedOps = slices.Concat(first.citedOps, m.latestDeletions(s), m.possiblyExpiredWrites(s))
+	first.relatedOps = slices.Concat(first.relatedOps, m.latestDeletions(s), m.possiblyExpiredWrites(s))
 	return first
 }
 
@@ -106,21 +106,21 @@ func (m *deletableRecord) checkScenario(f deletionScenario, members []*valueHist
 
 // possibleScenarios returns the orderings of deletions and writes that the read s may reflect. There is at least one.
 func (m *deletableRecord) possibleScenarios(s observation) []deletionScenario {
-	var fates []deletionScenario
+	var scenarios []deletionScenario
 	if m.rules.deletionWins {
-		fates = m.deletionWinsScenarios(s)
+		scenarios = m.deletionWinsScenarios(s)
 	} else {
-		fates = []deletionScenario{m.observedRemoveScenario(s)}
+		scenarios = []deletionScenario{m.observedRemoveScenario(s)}
 	}
 	expired := m.certainlyExpiredWrites(s)
-	for i, f := range fates {
-		fates[i] = m.withoutExpiredWrites(f, expired)
+	for i, f := range scenarios {
+		scenarios[i] = m.withoutExpiredWrites(f, expired)
 	}
-	return fates
+	return scenarios
 }
 
 // latestDeletions returns the deletions that could be the most recent one visible to the read s.
-func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
+func (m *deletableRecord) latestDeletions(s observation) (candidates []*operation) {
 	var included []*operation
 	overtaken := func(d *operation) bool {
 		return slices.ContainsFunc(included, func(later *operation) bool { return later.happenedAfter(d) })
@@ -129,11 +129,11 @@ func (m *deletableRecord) latestDeletions(s observation) (some []*operation) {
 		if d.StartNanos >= s.writesSentBefore || overtaken(d) {
 			continue
 		}
-		if some = append(some, d); s.mustInclude(d) {
+		if candidates = append(candidates, d); s.mustInclude(d) {
 			included = append(included, d)
 		}
 	}
-	return slices.DeleteFunc(some, overtaken)
+	return slices.DeleteFunc(candidates, overtaken)
 }
 
 // observedRemoveScenario determines which writes to a counter or set survive its deletions. A deletion removes exactly
@@ -160,12 +160,12 @@ func (m *deletableRecord) observedRemoveScenario(s observation) deletionScenario
 
 // maxExtraEvents returns the most log events that the record's expiries and deletions can have added, beyond one per
 // client write.
-func (m *deletableRecord) maxExtraEvents(logs int64) (n int64) {
+func (m *deletableRecord) maxExtraEvents(logCount int64) (n int64) {
 	// Setting an expiry takes one event. When the expiry passes, each log may get two more: one deletes the record and
 	// one clears the expiry. A write that finds the record expired may add the same two. Each removal may add one event
 	// for the expiry that it leaves behind.
 	if len(m.expirySetters) > 0 {
-		n = int64(len(m.expirySetters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.deletionsAndTagRemovals))
+		n = int64(len(m.expirySetters))*(1+2*logCount) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.deletionsAndTagRemovals))
 	}
 	for _, w := range m.writes {
 		if m.rules.deletionWins && (w.outcomeUnknown() || inUnsyncedEpoch(w)) { // an unsynced region's write can survive a deletion, and is then logged again

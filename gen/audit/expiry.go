@@ -52,13 +52,13 @@ func markWritesPastExpiry(ops []*operation, skew time.Duration) {
 }
 
 // possiblyExpiredWrites returns the writes whose expiry may have taken effect before the read s.
-func (m *deletableRecord) possiblyExpiredWrites(s observation) (some []*operation) {
+func (m *deletableRecord) possiblyExpiredWrites(s observation) (writes []*operation) {
 	for _, setter := range m.expirySetters {
 		if setter.StartNanos < s.writesSentBefore && setter.expiryNanos <= s.readEnd+m.maxClockSkew && !m.expiryReplacedInTime(setter, s) {
-			some = append(some, setter)
+			writes = append(writes, setter)
 		}
 	}
-	return some
+	return writes
 }
 
 // expiryReplacedInTime reports whether setter's expiry was certainly replaced before it could take effect. Garbage

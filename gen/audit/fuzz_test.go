@@ -15,7 +15,7 @@ import (
 func FuzzHistory(f *testing.F) {
 	var states []*FinalState
 	for _, t := range parseTestCases(exampleHistories) {
-		if t.variantLineIndex > 0 || t.response != t.lines[0].variants[0].response {
+		if t.alteredLineIndex > 0 || t.response != t.lines[0].alternativeResponses[0].response {
 			continue
 		}
 		sc, err := t.build()

@@ -14,10 +14,10 @@ import (
 // so it is skipped for records with more writes.
 const maxWritesForExpiryCheck = 300
 
-// operationRelation is a memoized predicate of two operations.
-type operationRelation func(a, b *operation) bool
+// operationPairPredicate is a memoized predicate of two operations.
+type operationPairPredicate func(a, b *operation) bool
 
-func memoize(compute operationRelation) operationRelation {
+func memoize(compute operationPairPredicate) operationPairPredicate {
 	known := map[[2]*operation]bool{}
 	return func(a, b *operation) bool {
 		is, found := known[[2]*operation{a, b}]
@@ -30,17 +30,17 @@ func memoize(compute operationRelation) operationRelation {
 }
 
 // expiryPredicateCache caches costly tests of how a write is ordered relative to an expiry of its record.
-type expiryRelations struct{ foundRecordExpired, followsExpiry, mayDeleteExpired, inLaterGeneration, expiresWithWrite operationRelation }
+type expiryPredicateCache struct{ foundRecordExpired, followsExpiry, mayDeleteExpired, inLaterGeneration, deletedByExpiry operationPairPredicate }
 
-func (m *deletableRecord) memoizeExpiryRelations() {
-	m.expiryRelations = expiryRelations{
-		memoize(m.writeFoundRecordExpired), memoize(m.writeFollowsExpiry), memoize(m.mayHaveDeletedExpired), memoize(m.isInLaterGeneration), memoize(m.writeExpiresWith),
+func (m *deletableRecord) initExpiryPredicateCache() {
+	m.expiryPredicateCache = expiryPredicateCache{
+		memoize(m.writeFoundRecordExpired), memoize(m.writeFollowsExpiry), memoize(m.mayHaveDeletedExpired), memoize(m.isInLaterGeneration), memoize(m.isDeletedByExpiryOf),
 	}
 }
 
-// latestExpiry returns the latest time to which other writes may have extended setter's expiry. It counts only the
+// latestExtendedExpiry returns the latest time to which other writes may have extended setter's expiry. It counts only the
 // writes that pass the filter visible.
-func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operation) bool) int64 {
+func (m *deletableRecord) latestExtendedExpiry(setter *operation, visible func(*operation) bool) int64 {
 	horizon := setter.expiryNanos
 	for grown := true; grown && horizon != noExpiry; {
 		grown = false
@@ -58,7 +58,7 @@ func (m *deletableRecord) latestExpiry(setter *operation, visible func(*operatio
 // setter's expiry. That expiry and all its possible extensions must have passed.
 func (m *deletableRecord) writeFoundRecordExpired(w, setter *operation) bool {
 	return w.StartNanos-m.maxClockSkew > setter.expiryNanos && w.happenedAfter(setter) && !inUnsyncedEpoch(setter) &&
-		w.StartNanos-m.maxClockSkew > m.latestExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
+		w.StartNanos-m.maxClockSkew > m.latestExtendedExpiry(setter, func(rival *operation) bool { return rival != w && w.mayHaveObserved(rival) })
 }
 
 // writeFollowsExpiry reports whether write w certainly belongs to the new record that began after setter's expiry. It
@@ -121,13 +121,13 @@ func (m *deletableRecord) isInLaterGeneration(w, setter *operation) bool {
 
 // survivesExpiries reports whether write w certainly survives the expiries of all setters. An expiry does not delete
 // writes that were made after the record had expired.
-func (m *deletableRecord) survivesExpiries(w *operation, ends []*operation) bool {
-	return len(m.writes) <= maxWritesForExpiryCheck && !slices.ContainsFunc(ends, func(setter *operation) bool { return !m.inLaterGeneration(w, setter) }) && !m.generationsMayHaveDiverged(w)
+func (m *deletableRecord) survivesExpiries(w *operation, setters []*operation) bool {
+	return len(m.writes) <= maxWritesForExpiryCheck && !slices.ContainsFunc(setters, func(setter *operation) bool { return !m.inLaterGeneration(w, setter) }) && !m.generationsMayHaveDiverged(w)
 }
 
-// writeExpiresWith reports whether setter's expiry certainly deletes write w. It returns false for a counter or set
+// isDeletedByExpiryOf reports whether setter's expiry certainly deletes write w. It returns false for a counter or set
 // that may have been deleted and recreated, because recreation clears the expiry.
-func (m *deletableRecord) writeExpiresWith(w, setter *operation) bool {
+func (m *deletableRecord) isDeletedByExpiryOf(w, setter *operation) bool {
 	removesExpiry := func(x *operation) bool {
 		findsAbsent := x.Expires == "" && slices.ContainsFunc(m.deletionsAndTagRemovals, func(d *operation) bool { return d != x && x.mayHaveObserved(d) })
 		return (findsAbsent || x.outcomeUnknown() || inUnsyncedEpoch(x)) && !x.happenedAfter(w) && !m.foundRecordExpired(x, setter)
@@ -136,24 +136,24 @@ func (m *deletableRecord) writeExpiresWith(w, setter *operation) bool {
 }
 
 // certainlyExpiredWrites returns the writes whose expiry had certainly taken effect before the read s.
-func (m *deletableRecord) certainlyExpiredWrites(s observation) (some []*operation) {
+func (m *deletableRecord) certainlyExpiredWrites(s observation) (writes []*operation) {
 	for _, setter := range m.expirySetters {
 		if len(m.writes) > maxWritesForExpiryCheck || setter.expiryNanos >= s.readStart-m.maxClockSkew || !s.mustInclude(setter) || inUnsyncedEpoch(setter) {
 			continue
 		}
-		if !m.expiryMayBeIgnored(setter) && m.latestExpiry(setter, func(rival *operation) bool { return rival.StartNanos < s.writesSentBefore }) < s.readStart-m.maxClockSkew ||
+		if !m.expiryMayBeIgnored(setter) && m.latestExtendedExpiry(setter, func(rival *operation) bool { return rival.StartNanos < s.writesSentBefore }) < s.readStart-m.maxClockSkew ||
 			slices.ContainsFunc(m.writes, func(w *operation) bool { return s.mustInclude(w) && m.followsExpiry(w, setter) }) {
-			some = append(some, setter)
+			writes = append(writes, setter)
 		}
 	}
-	return some
+	return writes
 }
 
 // withoutExpiredWrites extends scenario f so that expired writes count as deleted too. The expiries of expiredSetters
 // are known to have taken effect.
-func (m *deletableRecord) withoutExpiredWrites(f deletionScenario, expired []*operation) deletionScenario {
+func (m *deletableRecord) withoutExpiredWrites(f deletionScenario, expiredSetters []*operation) deletionScenario {
 	return func(w *operation) writeSurvival {
-		if w.Kind != workload.RemoveTag && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWithWrite(w, setter) }) {
+		if w.Kind != workload.RemoveTag && slices.ContainsFunc(expiredSetters, func(setter *operation) bool { return m.deletedByExpiry(w, setter) }) {
 			return writeDeleted
 		}
 		return f(w)

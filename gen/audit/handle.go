@@ -54,20 +54,20 @@ func (j *checker) checkHandles() {
 // toLinearizabilityOp converts a claim, release or read of a handle to an operation of the linearizability model. It
 // returns false if the operation must be left out of the check.
 func (j *checker) toLinearizabilityOp(o *operation) (porcupine.Operation, bool) {
-	op, alone := o.toPorcupineOp(), j.dependsOnLostEntry(o)
+	op, entryLost := o.toPorcupineOp(), j.dependsOnLostEntry(o)
 	switch {
 	case o.isInBatch() && o.parentRequest.request.Outcome == measure.Refused:
 		if o.Kind == workload.ClaimHandle && o.Status == http.StatusConflict { // a batch gets 409 whoever holds the handle, so model the refusal as a read of the holder
 			op.Input, op.Output = linear.Request{}, linear.Response{Status: http.StatusOK, Holder: o.responseBody.handleHolder()}
 		}
-		return op, !alone
-	case o.isInBatch() && (alone || o.outcomeUnknown()): // the response is missing or unreliable, so the final state shows whether the batch took effect
+		return op, !entryLost
+	case o.isInBatch() && (entryLost || o.outcomeUnknown()): // the response is missing or unreliable, so the final state shows whether the batch took effect
 		op.Output, op.Return = linear.Response{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.ClaimHandle {
 			op.Output = linear.Response{Status: http.StatusCreated, Holder: o.requestBody.Claimant}
 		}
 		return op, j.appliedBatches[o.parentRequest]
-	case alone:
+	case entryLost:
 		op.Output, op.Return = linear.Response{}, linear.PendingReturnTime // treat the outcome as unknown
 		return op, !o.isRead() && o.Status != http.StatusConflict
 	}
@@ -81,7 +81,7 @@ func (j *checker) dependsOnLostEntry(o *operation) bool {
 		return false
 	}
 	shown, _ := crdt.ParseVector(o.responseBody.Vector) // the version vector of the region that leads the handle
-	for log, end := range j.lostLogEnds {
+	for log, end := range j.lastSurvivingSeqs {
 		if shown[log] > end {
 			return true
 		}

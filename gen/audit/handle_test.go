@@ -53,7 +53,7 @@ func TestCheck_DecisionsOfASoleLeader(t *testing.T) {
 	}
 	lost := claim("user:1", 1, 8)
 	for _, witness := range []bool{true, false} {
-		j := &checker{header: &history.Header{}, finalState: &FinalState{HasWitness: witness}, linearizationTimeout: time.Second, lostLogEnds: crdt.Vector{log: 7}}
+		j := &checker{header: &history.Header{}, finalState: &FinalState{HasWitness: witness}, linearizationTimeout: time.Second, lastSurvivingSeqs: crdt.Vector{log: 7}}
 		j.initProperties()
 		j.ops = []*operation{lost, claim("user:2", 3, 5)}
 		j.checkHandles()

@@ -41,7 +41,7 @@ func (j *checker) checkLedgers() {
 // eventCountBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
 func (j *checker) eventCountBounds(class workload.DataClass) (low, high int64) {
-	gone := len(j.lostLogEnds) > 0 || slices.ContainsFunc(j.finalState.Vector.Origins(), j.isLedgerLost)
+	anyLedgerLost := len(j.lastSurvivingSeqs) > 0 || slices.ContainsFunc(j.finalState.Vector.Origins(), j.isLedgerLost)
 	for _, o := range j.ops {
 		if o.Class != class {
 			continue
@@ -60,7 +60,7 @@ func (j *checker) eventCountBounds(class workload.DataClass) (low, high int64) {
 		if class == workload.Prefs {
 			high += int64(max(len(jsonObjectFields(o.RequestBody))-1, 0))
 		}
-		if o.succeeded() && o.producesEvent() && !(class == workload.Handle && gone) { // skip handles after a disk loss: the leader that counted the write may have lost its counts
+		if o.succeeded() && o.producesEvent() && !(class == workload.Handle && anyLedgerLost) { // skip handles after a disk loss: the leader that counted the write may have lost its counts
 			low++
 		}
 	}
@@ -73,10 +73,10 @@ const maxReservationAttempts = 32
 // maxExtraEvents returns the most log events of class that regions can have added beyond one per client write.
 // Expiries, deletions and handle reservations add such events.
 func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
-	logs := int64(len(j.finalState.Vector) + len(j.finalState.Regions))
+	logCount := int64(len(j.finalState.Vector) + len(j.finalState.Regions))
 	for key, m := range j.writeIndex.deletableRecords {
 		if key.class == class {
-			n += m.maxExtraEvents(logs)
+			n += m.maxExtraEvents(logCount)
 		}
 	}
 	for _, o := range j.ops {
@@ -90,7 +90,7 @@ func (j *checker) maxExtraEvents(class workload.DataClass) (n int64) {
 // isLedgerLost reports whether the event counts of the log are unavailable, because its region lost its disks or was
 // removed.
 func (j *checker) isLedgerLost(log crdt.Origin) bool {
-	_, lost := j.lostLogEnds[log]
+	_, lost := j.lastSurvivingSeqs[log]
 	return lost || !slices.Contains(j.finalState.Regions, log.Region)
 }
 

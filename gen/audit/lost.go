@@ -17,11 +17,11 @@ import (
 // permits that.
 type LostWrite struct {
 	history.Record
-	Age time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
+	AgeAtLoss time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
 }
 
-// findLostLogEnds returns the last surviving entry of each log that a disk loss may have truncated.
-func (j *checker) findLostLogEnds() crdt.Vector {
+// findLastSurvivingSeqs returns the last surviving entry of each log that a disk loss may have truncated.
+func (j *checker) findLastSurvivingSeqs() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
 		for log := range o.responseVector {
@@ -33,9 +33,9 @@ func (j *checker) findLostLogEnds() crdt.Vector {
 	return lost
 }
 
-// inferLostLogEnds returns the last surviving entry of each log whose region lost its disks. Only a disk loss resets a
+// inferLastSurvivingSeqs returns the last surviving entry of each log whose region lost its disks. Only a disk loss resets a
 // region's write counts (its ledger). A count below the number of surviving writes therefore reveals the loss.
-func (j *checker) inferLostLogEnds() crdt.Vector {
+func (j *checker) inferLastSurvivingSeqs() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
 		if o.succeeded() && o.Class == workload.Counter && o.mayHaveWritten() && o.servingLogHead.seq <= j.finalState.Vector[o.servingLogHead.origin] {
@@ -66,7 +66,7 @@ func (j *checker) inferLostLogEnds() crdt.Vector {
 // recovered. A backup may bring back more entries later.
 func (j *checker) findLogEndsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
-	for log := range j.lostLogEnds {
+	for log := range j.lastSurvivingSeqs {
 		ended[log], absent[log] = math.MaxInt64, 0
 		for _, o := range j.ops {
 			if lastEpoch(o.responseVector, log.Region) > log.Epoch {
@@ -167,12 +167,12 @@ func (j *checker) checkLostWrites() {
 		last[o.servingLogHead.origin] = max(last[o.servingLogHead.origin], o.EndNanos)
 	}
 	for _, o := range j.ops {
-		end, lost := j.lostLogEnds[o.servingLogHead.origin]
+		end, lost := j.lastSurvivingSeqs[o.servingLogHead.origin]
 		switch {
 		case !lost || o.servingLogHead.seq <= end || !o.mayHaveWritten():
 		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLaterWrites || cmp.Or(o.AckLevel, "local") == "local":
 			if o.producesEvent() {
-				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.servingLogHead.origin] - o.EndNanos)})
+				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, AgeAtLoss: time.Duration(last[o.servingLogHead.origin] - o.EndNanos)})
 			}
 		default:
 			j.finalStateProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.AckLevel, o.ServedBy), o)
@@ -182,10 +182,12 @@ func (j *checker) checkLostWrites() {
 
 // withoutLostEntries lowers the version vector v, in place, to exclude log entries that were lost with disks, and
 // returns it.
-func (j *checker) withoutLostEntries(v crdt.Vector) crdt.Vector { return clampVector(v, j.lostLogEnds) }
+func (j *checker) withoutLostEntries(v crdt.Vector) crdt.Vector {
+	return clampVector(v, j.lastSurvivingSeqs)
+}
 
-func clampVector(v, ends crdt.Vector) crdt.Vector {
-	for log, end := range ends {
+func clampVector(v, maxSeqs crdt.Vector) crdt.Vector {
+	for log, end := range maxSeqs {
 		if v[log] > end {
 			v[log] = end
 		}

@@ -25,14 +25,14 @@ type plantedFault struct {
 func CheckDetectsPlantedFaults(h *history.History, s *FinalState) error {
 	writes := map[valueID][]history.Record{}
 	classes := map[workload.DataClass]bool{}
-	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
+	batchKeys := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
 		for _, l := range r.BatchLines {
-			ofCircle[l.Key] = true
+			batchKeys[l.Key] = true
 		}
 	}
 	for _, r := range h.Records {
-		if r.Kind != workload.Read && !ofCircle[r.Key] {
+		if r.Kind != workload.Read && !batchKeys[r.Key] {
 			writes[valueID{r.Class, r.Key, ""}] = append(writes[valueID{r.Class, r.Key, ""}], r)
 			classes[r.Class] = true
 		}
@@ -69,18 +69,18 @@ func (p plantedFault) checkDetected(writes map[valueID][]history.Record, s *Fina
 }
 
 // asRecord returns the planted write as a history record that follows, and has observed, all other operations.
-func (p plantedFault) asRecord(other history.Record, shown *FinalRead, seen crdt.Vector) history.Record {
-	log := crdt.Origin{Region: other.ServedBy, Epoch: 1}
+func (p plantedFault) asRecord(template history.Record, finalRead *FinalRead, seen crdt.Vector) history.Record {
+	log := crdt.Origin{Region: template.ServedBy, Epoch: 1}
 	for o := range seen {
 		if o.Region == log.Region {
 			log.Epoch = max(log.Epoch, o.Epoch)
 		}
 	}
 	seen[log]++
-	other.Kind, other.RequestBody, other.Status = p.kind, json.RawMessage(p.requestBody(&shown.body)), http.StatusCreated
-	other.Response = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
-	other.StartNanos, other.EndNanos = finalReadTime-2, finalReadTime-1
-	return other
+	template.Kind, template.RequestBody, template.Status = p.kind, json.RawMessage(p.requestBody(&finalRead.body)), http.StatusCreated
+	template.Response = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
+	template.StartNanos, template.EndNanos = finalReadTime-2, finalReadTime-1
+	return template
 }
 
 // hasViolation reports whether the final state is inconsistent with the given history records, which must all be writes

@@ -64,7 +64,7 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*FinalStat
 	if err := a.checkRunMarker(); err != nil {
 		return nil, err
 	}
-	state := &FinalState{Vector: before, Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, ReadStart: time.Now(), MaxClockSkew: UsualClockSkew}
+	state := &FinalState{Vector: before, Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, ReadStart: time.Now(), MaxClockSkew: DefaultMaxClockSkew}
 	for _, r := range a.regions {
 		var now region.Status
 		if err := r.Get("/status", &now); err != nil {

@@ -52,7 +52,7 @@ func (c *valueHistory) checkRegister(v observedValue) *mismatch {
 		if w.setsValue != v.present || v.present && w.value != v.value || !w.setsValue && !c.removalMayHaveEffect(w) {
 			continue
 		}
-		f := c.checkWriteMayShow(w, v)
+		f := c.checkWriteMayBeVisible(w, v)
 		if f == nil {
 			return nil
 		}
@@ -69,11 +69,11 @@ func (c *valueHistory) checkRegister(v observedValue) *mismatch {
 	return c.checkAbsenceAllowed(v, wrong)
 }
 
-// checkWriteMayShow returns nil if the response may show the result of the write w: the write had been sent, and no
+// checkWriteMayBeVisible returns nil if the response may show the result of the write w: the write had been sent, and no
 // write that the response must reflect has overwritten it.
-func (c *valueHistory) checkWriteMayShow(w *valueWrite, v observedValue) *mismatch {
+func (c *valueHistory) checkWriteMayBeVisible(w *valueWrite, v observedValue) *mismatch {
 	if w.StartNanos >= v.writesSentBefore {
-		return &mismatch{showsUnsentWrite: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), citedOps: []*operation{w.operation}}
+		return &mismatch{showsUnsentWrite: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), relatedOps: []*operation{w.operation}}
 	}
 	if w.outcomeUnknown() {
 		return nil
@@ -85,8 +85,8 @@ func (c *valueHistory) checkWriteMayShow(w *valueWrite, v observedValue) *mismat
 	for origin := range c.ackedWritesByLog {
 		if later := c.lastCoveredWrite(origin, v.vector, replacing); later != nil && later.mustHaveSeen(w) {
 			return &mismatch{
-				text:     fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.describeValue(), later.Kind),
-				citedOps: []*operation{w.operation, later.operation},
+				text:       fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.describeValue(), later.Kind),
+				relatedOps: []*operation{w.operation, later.operation},
 			}
 		}
 	}
@@ -103,13 +103,13 @@ func (w *valueWrite) describeValue() string {
 // checkAbsenceAllowed checks a value that a response omits although no removal explains that. The omission is correct
 // only if the response covers no write of the value. Otherwise it returns removalMismatch, or a new mismatch if that is
 // nil.
-func (c *valueHistory) checkAbsenceAllowed(v observedValue, wrong *mismatch) *mismatch {
+func (c *valueHistory) checkAbsenceAllowed(v observedValue, removalMismatch *mismatch) *mismatch {
 	for origin := range c.ackedWritesByLog {
 		if w := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isSet); w != nil {
-			if wrong != nil {
-				return wrong
+			if removalMismatch != nil {
+				return removalMismatch
 			}
-			return &mismatch{text: "does not show what it claims to have seen: the write is lost", citedOps: []*operation{w.operation}}
+			return &mismatch{text: "does not show what it claims to have seen: the write is lost", relatedOps: []*operation{w.operation}}
 		}
 	}
 	return nil

@@ -44,8 +44,8 @@ type Violation struct {
 
 // Limits on the violations listed per property, and on the operations listed per violation.
 const (
-	maxListedViolations = 5
-	maxCitedOperations  = 12
+	maxListedViolations       = 5
+	maxOperationsPerViolation = 12
 )
 
 // countChecked records that operation o was checked.
@@ -63,7 +63,7 @@ func (p *Property) addViolation(text string, cited ...*operation) {
 		return
 	}
 	v := Violation{Text: text}
-	for _, o := range cited[:min(len(cited), maxCitedOperations)] {
+	for _, o := range cited[:min(len(cited), maxOperationsPerViolation)] {
 		v.Records = append(v.Records, *o.Record)
 	}
 	p.FirstViolations = append(p.FirstViolations, v)
@@ -114,8 +114,8 @@ func (r *Report) Print(out io.Writer) {
 	t.SetColumnConfigs(right)
 	fmt.Fprintf(out, "run %s, %d operations\n%s\n", r.RunID, r.Operations, t.Render())
 	if len(r.LostWrites) > 0 {
-		oldest := slices.MaxFunc(r.LostWrites, func(a, b LostWrite) int { return cmp.Compare(a.Age, b.Age) })
-		fmt.Fprintf(out, "%d acknowledged writes are lost with the disks of their region, the oldest %v old, as X-Ack: local permits\n", len(r.LostWrites), oldest.Age.Round(time.Millisecond))
+		oldest := slices.MaxFunc(r.LostWrites, func(a, b LostWrite) int { return cmp.Compare(a.AgeAtLoss, b.AgeAtLoss) })
+		fmt.Fprintf(out, "%d acknowledged writes are lost with the disks of their region, the oldest %v old, as X-Ack: local permits\n", len(r.LostWrites), oldest.AgeAtLoss.Round(time.Millisecond))
 	}
 	for _, p := range r.Properties {
 		p.printViolations(out)
@@ -149,15 +149,15 @@ func (p *Property) printViolations(out io.Writer) {
 	}
 }
 
-// BrokenPromise is the error that a checker returns for a violated guarantee.
-type BrokenPromise struct {
+// GuaranteeViolation is the error that a checker returns for a violated guarantee.
+type GuaranteeViolation struct {
 	Promise string // the name of the guarantee or Property
 	Detail  string // the observations that show the violation
 }
 
-func (b *BrokenPromise) Error() string { return "broken promise: " + b.Promise + ": " + b.Detail }
+func (b *GuaranteeViolation) Error() string { return "broken promise: " + b.Promise + ": " + b.Detail }
 
-// BrokenPromisef returns a *BrokenPromise whose Detail is formatted as by fmt.Sprintf.
-func BrokenPromisef(promise, format string, args ...any) error {
-	return &BrokenPromise{promise, fmt.Sprintf(format, args...)}
+// GuaranteeViolationf returns a *GuaranteeViolation whose Detail is formatted as by fmt.Sprintf.
+func GuaranteeViolationf(promise, format string, args ...any) error {
+	return &GuaranteeViolation{promise, fmt.Sprintf(format, args...)}
 }

@@ -46,7 +46,7 @@ func TestStock_ChecksBalance(t *testing.T) {
 }
 
 func breaksPromise(err error, words string) bool {
-	return (err == nil) == (words == "") && (err == nil || strings.Contains(err.(*BrokenPromise).Promise, words))
+	return (err == nil) == (words == "") && (err == nil || strings.Contains(err.(*GuaranteeViolation).Promise, words))
 }
 
 func TestStockAndErasure_EachRuleFails(t *testing.T) {
@@ -57,16 +57,16 @@ func TestStockAndErasure_EachRuleFails(t *testing.T) {
 		return s.CheckFrozenUnits(StockLevel{StockLevel: region.StockLevel{FrozenUnits: 2}, FrozenByRegion: in}, func(name string) bool { return name == "eu" })
 	}
 	for promise, errs := range map[string][]error{
-		"":             {frozen(map[string]int64{"eu": 2}), s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 2}, 2), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
+		"":             {frozen(map[string]int64{"eu": 2}), s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 2}, 2), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 1, Unknown: 3}, 0), ErasureFindings{}.Check()},
 		"I18":          {s.CheckBalance(region.StockLevel{})},
 		"harmed":       {frozen(map[string]int64{"us": 2})},
 		"attributed":   {frozen(nil)},
 		"a release":    {s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 1}, 2), s.CheckLevelAfterRelease(region.StockLevel{UnsoldUnits: 2, FrozenUnits: 1}, 2)},
 		"sold, once":   {CheckSoldOut("a", 2, UnitsByOutcome{AckedButLosable: 3}, 0), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 1}, 0), CheckSoldOut("a", 2, UnitsByOutcome{Durable: 2}, 1)},
-		"is not lost":  {Erasure{LostID: "x"}.Check()},
-		"erasure ends": {Erasure{Overdue: "x"}.Check()},
-		"I17":          {Erasure{Traces: []string{"x"}}.Check()},
-		"nothing else": {Erasure{Missing: []string{"x"}}.Check()},
+		"is not lost":  {ErasureFindings{LostID: "x"}.Check()},
+		"erasure ends": {ErasureFindings{Overdue: "x"}.Check()},
+		"I17":          {ErasureFindings{Traces: []string{"x"}}.Check()},
+		"nothing else": {ErasureFindings{Missing: []string{"x"}}.Check()},
 	} {
 		for i, err := range errs {
 			if !breaksPromise(err, promise) {

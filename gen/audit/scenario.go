@@ -8,22 +8,22 @@ import (
 
 // deletionWinsScenarios returns the possible outcomes for a record whose deletion wins over concurrent writes. There is
 // one scenario for each deletion that may be the latest, one for an expiry, and one without a deletion.
-func (m *deletableRecord) deletionWinsScenarios(s observation) (fates []deletionScenario) {
+func (m *deletableRecord) deletionWinsScenarios(s observation) (scenarios []deletionScenario) {
 	latest := m.latestDeletions(s)
 	if !slices.ContainsFunc(latest, s.mustInclude) {
-		fates = append(fates, func(*operation) writeSurvival { return writeSurvives })
+		scenarios = append(scenarios, func(*operation) writeSurvival { return writeSurvives })
 	}
 	for _, d := range latest {
-		fates = append(fates, scenarioAfterDeletion(d))
+		scenarios = append(scenarios, scenarioAfterDeletion(d))
 	}
 	ends := m.possiblyExpiredWrites(s)
-	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // these scenarios assume no expiry, so drop those in which the record must have expired
+	scenarios = slices.DeleteFunc(scenarios, func(f deletionScenario) bool { // these scenarios assume no expiry, so drop those in which the record must have expired
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
 	if len(ends) > 0 {
-		fates = append(fates, m.scenarioAfterExpiry(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.mustInclude(d) })))
+		scenarios = append(scenarios, m.scenarioAfterExpiry(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.mustInclude(d) })))
 	}
-	return fates
+	return scenarios
 }
 
 // scenarioAfterDeletion returns the scenario in which the operation d is the record's latest deletion, so that only the
@@ -42,14 +42,14 @@ func scenarioAfterDeletion(d *operation) deletionScenario {
 
 // scenarioAfterExpiry returns the scenario in which the record was last deleted by an expiry. Any of setters may have
 // set that expiry. The client requests in deletions are known to have taken effect.
-func (m *deletableRecord) scenarioAfterExpiry(ends, deletions []*operation) deletionScenario {
+func (m *deletableRecord) scenarioAfterExpiry(setters, deletions []*operation) deletionScenario {
 	return func(w *operation) writeSurvival {
 		switch {
 		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.happenedAfter(w) }):
 			return writeDeleted
-		case m.survivesExpiries(w, ends):
+		case m.survivesExpiries(w, setters):
 			return writeSurvives
-		case w.outcomeUnknown() || inUnsyncedEpoch(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollowExpiry(w, setter) }):
+		case w.outcomeUnknown() || inUnsyncedEpoch(w) || slices.ContainsFunc(setters, func(setter *operation) bool { return m.mayFollowExpiry(w, setter) }):
 			return writeMaySurvive
 		}
 		return writeDeleted

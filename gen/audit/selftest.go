@@ -66,7 +66,7 @@ func (f *DetectionResult) runTestCase(t testCase, random *rand.Rand) error {
 		random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
 		report, err := Check(&sc.history, &sc.state, nil)
 		if err != nil {
-			return fmt.Errorf("%s -> %s: %w", t.lines[t.variantLineIndex].request, t.response, err)
+			return fmt.Errorf("%s -> %s: %w", t.lines[t.alteredLineIndex].request, t.response, err)
 		}
 		f.tallyReport(t.violatedProperties, report)
 	}
@@ -74,13 +74,13 @@ func (f *DetectionResult) runTestCase(t testCase, random *rand.Rand) error {
 }
 
 // tallyReport counts the detections and false alarms in report, given the properties that should be violated.
-func (f *DetectionResult) tallyReport(breaks []string, report *Report) {
+func (f *DetectionResult) tallyReport(expectedViolations []string, report *Report) {
 	f.NumPlanted++
 	found, wrong := 0, ""
 	for _, p := range report.Properties {
 		switch {
 		case p.NumViolations == 0 && len(p.InconclusiveChecks) == 0:
-		case slices.Contains(breaks, p.Name):
+		case slices.Contains(expectedViolations, p.Name):
 			found++
 		default:
 			wrong = p.Name
@@ -89,7 +89,7 @@ func (f *DetectionResult) tallyReport(breaks []string, report *Report) {
 			}
 		}
 	}
-	if found == len(breaks) {
+	if found == len(expectedViolations) {
 		f.NumDetected++
 	}
 	if wrong != "" {

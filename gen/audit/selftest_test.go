@@ -29,7 +29,7 @@ func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 			continue
 		}
 		if !slices.ContainsFunc(parseTestCases(exampleHistories), func(t testCase) bool {
-			return t.fault != "" && t.lines[t.variantLineIndex].request == "end "+class.String()
+			return t.fault != "" && t.lines[t.alteredLineIndex].request == "end "+class.String()
 		}) {
 			t.Errorf("no fault of %v: add one to written.txt, and its rules to classes.go", class)
 		}

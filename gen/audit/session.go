@@ -55,7 +55,7 @@ func (j *checker) checkSessions() {
 func (j *checker) resetAfterDiskLoss(s *clientSession, o *operation) {
 	last, known := s.logHeadByRegion[o.ServedBy]
 	same := last.origin == o.servingLogHead.origin && o.servingLogHead.seq >= last.seq
-	if _, lost := j.lostLogEnds[last.origin]; !known || same || !lost {
+	if _, lost := j.lastSurvivingSeqs[last.origin]; !known || same || !lost {
 		return
 	}
 	delete(s.seenVectorByRegion, o.ServedBy)
@@ -132,9 +132,9 @@ func (j *checker) checkMonotonicReads(s *clientSession, o *operation) {
 }
 
 // checkReadReflects checks that read o shows every write that requiredVector covers.
-func (j *checker) checkReadReflects(p *Property, o *operation, promised crdt.Vector, what string) {
-	if f := j.checkRead(o, promised); f != nil && !f.showsUnsentWrite {
-		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.citedOps, o)...)
+func (j *checker) checkReadReflects(p *Property, o *operation, requiredVector crdt.Vector, what string) {
+	if f := j.checkRead(o, requiredVector); f != nil && !f.showsUnsentWrite {
+		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, requiredVector), append(f.relatedOps, o)...)
 	}
 }
 

@@ -13,7 +13,7 @@ func StaleReads(h *history.History, required crdt.Vector, wanted func(*history.R
 	if err != nil {
 		return nil, err
 	}
-	j := &checker{writeIndex: newWriteIndex(ops, UsualClockSkew)}
+	j := &checker{writeIndex: newWriteIndex(ops, DefaultMaxClockSkew)}
 	for _, o := range ops {
 		if o.isRead() && o.succeeded() && o.Class != workload.Handle && wanted(o.Record) {
 			if f := j.checkRead(o, required); f != nil && !f.showsUnsentWrite {

@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// UsualClockSkew is the value of FinalState.MaxClockSkew when all clocks are correct. It allows for the error with
+// DefaultMaxClockSkew is the value of FinalState.MaxClockSkew when all clocks are correct. It allows for the error with
 // which regions estimate each other's clocks over slow links.
-const UsualClockSkew = time.Second
+const DefaultMaxClockSkew = time.Second
 
 // UnboundedClockSkew is a value of FinalState.MaxClockSkew that in effect disables the checks of expiry times. It is
 // for runs in which those times are not guaranteed, such as with an older build or a de-registered region.

@@ -63,7 +63,7 @@ func (s *StockChecker) BeginWrite(add bool, n int64) (finish func(WriteOutcome))
 		units[Unknown] -= n
 		units[outcome] += n
 		if s.oversoldErr == nil && s.Taken.Acknowledged() > s.Added.upperBound() {
-			s.oversoldErr = BrokenPromisef("no more is sold than was added (I18)", "%v", s)
+			s.oversoldErr = GuaranteeViolationf("no more is sold than was added (I18)", "%v", s)
 		}
 	}
 }
@@ -77,11 +77,11 @@ func (s *StockChecker) String() string {
 func (s *StockChecker) CheckBalance(l region.StockLevel) error {
 	switch {
 	case l.UnsoldUnits+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
-		return BrokenPromisef("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
+		return GuaranteeViolationf("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
 	case s.MayOversell.Load():
 		return nil
 	case s.oversoldErr == nil && l.UnsoldUnits+max(s.Taken.Acknowledged()-l.FrozenUnits, s.Taken[Durable]) > s.Added.upperBound():
-		return BrokenPromisef("no unit of a stock appears without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
+		return GuaranteeViolationf("no unit of a stock appears without a cause", "%v; %d left, %d frozen", s, l.UnsoldUnits, l.FrozenUnits)
 	}
 	return s.oversoldErr
 }
@@ -92,11 +92,11 @@ func (s *StockChecker) CheckFrozenUnits(l StockLevel, mayFreeze func(region stri
 	var attributed int64
 	for name, n := range l.FrozenByRegion {
 		if attributed += n; !mayFreeze(name) {
-			return BrokenPromisef("stock is frozen only where disks were harmed", "%s: %d units of %s are frozen", s.Key, n, name)
+			return GuaranteeViolationf("stock is frozen only where disks were harmed", "%s: %d units of %s are frozen", s.Key, n, name)
 		}
 	}
 	if attributed != l.FrozenUnits {
-		return BrokenPromisef("frozen units are attributed to regions", "%s: %d units are frozen, by region %v", s.Key, l.FrozenUnits, l.FrozenByRegion)
+		return GuaranteeViolationf("frozen units are attributed to regions", "%s: %d units are frozen, by region %v", s.Key, l.FrozenUnits, l.FrozenByRegion)
 	}
 	return nil
 }
@@ -111,7 +111,7 @@ func (s *StockChecker) ReleasableUnits(l region.StockLevel) int64 {
 // units must be left, and none may be frozen.
 func (s *StockChecker) CheckLevelAfterRelease(l region.StockLevel, onSale int64) error {
 	if l.UnsoldUnits != onSale || l.FrozenUnits > 0 {
-		return BrokenPromisef("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.UnsoldUnits, l.FrozenUnits, onSale)
+		return GuaranteeViolationf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.UnsoldUnits, l.FrozenUnits, onSale)
 	}
 	return nil
 }
@@ -119,7 +119,7 @@ func (s *StockChecker) CheckLevelAfterRelease(l region.StockLevel, onSale int64)
 // CheckSoldOut checks that buyers who emptied a stock of onSale units took each unit exactly once.
 func CheckSoldOut(key string, onSale int64, taken UnitsByOutcome, left int64) error {
 	if left > 0 || taken.Acknowledged() > onSale || taken.upperBound() < onSale {
-		return BrokenPromisef("what is on sale can be sold, once", "%s: on sale: %d; taken: %v; left: %d", key, onSale, taken, left)
+		return GuaranteeViolationf("what is on sale can be sold, once", "%s: on sale: %d; taken: %v; left: %d", key, onSale, taken, left)
 	}
 	return nil
 }

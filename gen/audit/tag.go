@@ -33,7 +33,7 @@ func (c *valueHistory) checkAddWins(v observedValue) *mismatch {
 	for origin := range c.ackedWritesByLog {
 		// Check only the last addition from each log, because it supersedes the earlier ones.
 		if add := c.lastCoveredWrite(origin, v.vector, (*valueWrite).isSet); add != nil && !c.mayBeRemoved(add, v) {
-			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", citedOps: []*operation{add.operation}}
+			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", relatedOps: []*operation{add.operation}}
 		}
 	}
 	return nil
@@ -48,7 +48,7 @@ func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 			continue
 		case add.StartNanos >= v.writesSentBefore:
 			if wrong == nil {
-				wrong = &mismatch{showsUnsentWrite: true, text: "shows it before it was added", citedOps: []*operation{add.operation}}
+				wrong = &mismatch{showsUnsentWrite: true, text: "shows it before it was added", relatedOps: []*operation{add.operation}}
 			}
 			continue
 		case add.outcomeUnknown():
@@ -60,8 +60,8 @@ func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 		}
 		if wrong == nil || wrong.showsUnsentWrite {
 			wrong = &mismatch{
-				text:     "shows it, though it claims to have seen that every add of it was removed: it is back",
-				citedOps: []*operation{add.operation, removal.operation},
+				text:       "shows it, though it claims to have seen that every add of it was removed: it is back",
+				relatedOps: []*operation{add.operation, removal.operation},
 			}
 		}
 	}

@@ -15,10 +15,10 @@ func indexTextEdit(all *writeIndex, o *operation) {
 
 // checkTextVersions checks that responses with the same version show the same text, and that no two words ever swap
 // places. It skips the texts in alreadyReported.
-func (j *checker) checkTextVersions(wrong map[valueID]bool) {
+func (j *checker) checkTextVersions(alreadyReported map[valueID]bool) {
 	versions, order := map[valueID]*operation{}, j.finalState.wordPositions()
 	for _, o := range j.ops {
-		if o.Class != workload.Text || !o.succeeded() || wrong[o.recordID()] || !j.showsExactTextVersion(o) {
+		if o.Class != workload.Text || !o.succeeded() || alreadyReported[o.recordID()] || !j.showsExactTextVersion(o) {
 			continue
 		}
 		version := valueID{o.Class, o.Key, o.responseBody.Vector}
@@ -27,7 +27,7 @@ func (j *checker) checkTextVersions(wrong map[valueID]bool) {
 		case other == nil:
 			versions[version] = o
 		case other.responseBody.Text != o.responseBody.Text:
-			wrong[o.recordID()] = true
+			alreadyReported[o.recordID()] = true
 			j.finalStateProperty(o.Class).addViolation(fmt.Sprintf("%v: the version %s was shown as %q and as %q", o.recordID(), o.responseBody.Vector, other.responseBody.Text, o.responseBody.Text), other, o)
 			continue
 		}
@@ -35,7 +35,7 @@ func (j *checker) checkTextVersions(wrong map[valueID]bool) {
 		for _, word := range workload.SplitWords(o.responseBody.Text) {
 			now := order[valueID{o.Class, o.Key, word}]
 			if now > 0 && now < last {
-				wrong[o.recordID()] = true
+				alreadyReported[o.recordID()] = true
 				j.finalStateProperty(o.Class).addViolation(fmt.Sprintf("%v: %s has changed places: %s", o.recordID(), word, j.finalState.describeRecord(o.Class, o.Key)), o)
 				break
 			}

@@ -31,7 +31,7 @@ type observedValue struct {
 type mismatch struct {
 	showsUnsentWrite bool // whether the response shows a write before the write was sent
 	text             string
-	citedOps         []*operation
+	relatedOps       []*operation
 }
 
 // checkResponse returns nil if the recorded writes explain the response to a read of the record key.

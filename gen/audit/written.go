@@ -21,10 +21,10 @@ import (
 //go:embed written.txt
 var exampleHistories string // the example histories; the head of the file explains their syntax
 
-// exampleLine is one line of an example history: a request and its alternative responses.
-type exampleLine struct {
-	request  string
-	variants []responseVariant
+// exampleHistoryLine is one line of an example history: a request and its alternative responses.
+type exampleHistoryLine struct {
+	request              string
+	alternativeResponses []responseVariant
 }
 
 // responseVariant is one alternative response, which is either correct or has a planted fault.
@@ -37,15 +37,15 @@ type responseVariant struct {
 // testCase is an example history in which one request gets a chosen alternative response, and all other requests get
 // their default (first) response.
 type testCase struct {
-	lines            []exampleLine
-	variantLineIndex int
+	lines            []exampleHistoryLine
+	alteredLineIndex int
 	responseVariant
 }
 
 // parseTestCases returns a test case for each variant in the example histories of text.
 func parseTestCases(text string) (all []testCase) {
 	for block := range strings.SplitSeq(text, "\n\n") {
-		var story []exampleLine
+		var story []exampleHistoryLine
 		for text := range strings.Lines(block) {
 			text, note, _ := strings.Cut(strings.TrimSpace(text), " // ")
 			asked, response, _ := strings.Cut(text, " -> ")
@@ -53,16 +53,16 @@ func parseTestCases(text string) (all []testCase) {
 				continue
 			}
 			if asked != "or" && asked != "not" {
-				story = append(story, exampleLine{request: asked})
+				story = append(story, exampleHistoryLine{request: asked})
 			}
 			v, last := responseVariant{response: response}, &story[len(story)-1]
 			if breaks, fault, wrong := strings.Cut(note, ": "); wrong {
 				v.fault, v.violatedProperties = fault, strings.Split(breaks, ", ")
 			}
-			last.variants = append(last.variants, v)
+			last.alternativeResponses = append(last.alternativeResponses, v)
 		}
 		for i, l := range story {
-			for n, v := range l.variants {
+			for n, v := range l.alternativeResponses {
 				if n > 0 || i == 0 { // alternative 0 is the unmodified history for every line, so add it only once
 					all = append(all, testCase{story, i, v})
 				}
@@ -72,19 +72,19 @@ func parseTestCases(text string) (all []testCase) {
 	return all
 }
 
-// fixture is a history and the final state of the regions.
-type fixture struct {
+// checkerInput is a history and the final state of the regions.
+type checkerInput struct {
 	history history.History
 	state   FinalState
 }
 
 // build constructs the history and the final state of the test case.
-func (t testCase) build() (*fixture, error) {
-	sc := &fixture{state: FinalState{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
+func (t testCase) build() (*checkerInput, error) {
+	sc := &checkerInput{state: FinalState{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
 	sc.state.ReadStart, sc.state.ReadEnd = time.Time{}.Add(exampleEndTime), time.Time{}.Add(exampleEndTime)
 	for i, l := range t.lines {
-		response := l.variants[0].response
-		if i == t.variantLineIndex {
+		response := l.alternativeResponses[0].response
+		if i == t.alteredLineIndex {
 			response = t.response
 		}
 		words := append(strings.SplitN(l.request, " ", 5), "", "", "")
@@ -108,7 +108,7 @@ func (t testCase) build() (*fixture, error) {
 const exampleEndTime = 1000
 
 // addOperation appends an operation that starts after the previous one has ended.
-func (sc *fixture) addOperation(words []string, response string) error {
+func (sc *checkerInput) addOperation(words []string, response string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
 		Index: uint64(n), Session: int(words[0][0]), ServedBy: words[1], Key: "a", StartNanos: int64(10 * n), EndNanos: int64(10*n + 5), Outcome: measure.Unknown,
@@ -179,7 +179,7 @@ func parseKindAndHeaders(r *history.Record, text string) error {
 }
 
 // setResponse parses text as the response of r. For an acknowledged write it also adds an event to the region's ledger.
-func (sc *fixture) setResponse(r *history.Record, text string) error {
+func (sc *checkerInput) setResponse(r *history.Record, text string) error {
 	vector, body, _ := strings.Cut(text, " ")
 	seen, err := crdt.ParseVector(vector)
 	if err != nil {
@@ -212,7 +212,7 @@ func statusOf(body []byte) int {
 
 // addFinalReads adds each region's final value of a record. If text has fewer values than regions, the last value is
 // repeated.
-func (sc *fixture) addFinalReads(words []string, text string) error {
+func (sc *checkerInput) addFinalReads(words []string, text string) error {
 	var class workload.DataClass
 	if err := class.UnmarshalText([]byte(words[1])); err != nil {
 		return err
@@ -233,7 +233,7 @@ func (sc *fixture) addFinalReads(words []string, text string) error {
 }
 
 // setLedger replaces the ledger of a region with the rows in text.
-func (sc *fixture) setLedger(words []string, text string) error {
+func (sc *checkerInput) setLedger(words []string, text string) error {
 	sc.state.Ledgers[words[1]] = nil
 	for rows := json.NewDecoder(strings.NewReader(text)); rows.More(); {
 		var row region.LedgerRow

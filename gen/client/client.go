@@ -53,19 +53,19 @@ func New(base string, timeout time.Duration) (*Client, error) {
 
 // NewWithCredentials is like New, but uses the given credentials for an https URL. If they have no Dial function, the
 // system's root CAs are trusted.
-func NewWithCredentials(base string, timeout time.Duration, tool trust.CLIAccess) (*Client, error) {
+func NewWithCredentials(base string, timeout time.Duration, credentials trust.CLIAccess) (*Client, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
 		return nil, fmt.Errorf("target %q: want a base URL such as http://127.0.0.1:8081", base)
 	}
 	port, handshakes := "443", make(chan struct{}, 1)
 	if u.Scheme == "http" {
-		port, handshakes, tool = "80", nil, trust.CLIAccess{Dial: new(net.Dialer).DialContext}
-	} else if tool.Dial == nil {
-		tool.Dial = new(tls.Dialer).DialContext
+		port, handshakes, credentials = "80", nil, trust.CLIAccess{Dial: new(net.Dialer).DialContext}
+	} else if credentials.Dial == nil {
+		credentials.Dial = new(tls.Dialer).DialContext
 	}
 	host := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
-	return &Client{host: host, credentials: tool, timeout: timeout, handshakeSemaphore: handshakes, releasedConns: make(chan *conn)}, nil
+	return &Client{host: host, credentials: credentials, timeout: timeout, handshakeSemaphore: handshakes, releasedConns: make(chan *conn)}, nil
 }
 
 // Do sends req and waits for the response. It copies the response body to body, unless that is nil. It takes no

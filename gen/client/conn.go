@@ -30,17 +30,17 @@ type conn struct {
 	idleSince           time.Time
 }
 
-func dial(tool trust.CLIAccess, host string, deadline time.Time) (*conn, error) {
+func dial(credentials trust.CLIAccess, host string, deadline time.Time) (*conn, error) {
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
-	c, err := tool.Dial(ctx, "tcp", host)
+	c, err := credentials.Dial(ctx, "tcp", host)
 	if err != nil {
 		return nil, err
 	}
 	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext; Dial may fall back to it for a server that has no TLS yet
-		tool.Authorization = ""
+		credentials.Authorization = ""
 	}
-	return &conn{Conn: c, authorizationHeader: tool.Authorization, reader: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil
+	return &conn{Conn: c, authorizationHeader: credentials.Authorization, reader: bufio.NewReaderSize(c, maxResponseHeaderBytes)}, nil
 }
 
 // roundTrip sends the request in one write and reads the response. It reports

@@ -41,14 +41,14 @@ const pollInterval = 300 * time.Millisecond
 
 // Check reads the key of each write pair from every region, and reports which writes survived. It rereads unconverged
 // keys until Config.ConvergenceTimeout has passed. It returns an error only if a region cannot be read or ctx is done.
-func (c *Runner) Check(ctx context.Context, shots []SentPair) (*Report, error) {
-	verdicts := make([]PairVerdict, len(shots))
-	pending := make([]int, len(shots))
-	for i := range shots {
+func (c *Runner) Check(ctx context.Context, pairs []SentPair) (*Report, error) {
+	verdicts := make([]PairVerdict, len(pairs))
+	pending := make([]int, len(pairs))
+	for i := range pairs {
 		pending[i] = i
 	}
 	for begun := time.Now(); ; {
-		if err := c.checkPendingPairs(ctx, shots, verdicts, pending); err != nil {
+		if err := c.checkPendingPairs(ctx, pairs, verdicts, pending); err != nil {
 			return nil, err
 		}
 		pending = slices.DeleteFunc(pending, func(i int) bool { return c.isVerdictFinal(&verdicts[i]) })
@@ -66,7 +66,7 @@ func (c *Runner) isVerdictFinal(v *PairVerdict) bool {
 }
 
 // checkPendingPairs rereads the write pairs whose indexes are listed in pending, and stores the results in verdicts.
-func (c *Runner) checkPendingPairs(ctx context.Context, shots []SentPair, verdicts []PairVerdict, pending []int) error {
+func (c *Runner) checkPendingPairs(ctx context.Context, pairs []SentPair, verdicts []PairVerdict, pending []int) error {
 	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
 	defer bar.End()
 	group, ctx := errgroup.WithContext(ctx)
@@ -76,7 +76,7 @@ func (c *Runner) checkPendingPairs(ctx context.Context, shots []SentPair, verdic
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
-			verdicts[i], err = c.checkPair(shots[i])
+			verdicts[i], err = c.checkPair(pairs[i])
 			bar.Step()
 			return err
 		})

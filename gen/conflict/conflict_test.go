@@ -84,7 +84,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 			cfg := conflict.Config{Seed: 5, KeyPrefix: "s-", Class: workload.Profile, PairCount: 60, PairsPerSecond: 40, Regions: regions(w), ConvergenceTimeout: regiontest.Timeout, CausallyOrdered: test.seen}
 			if !test.seen { // the first write is acknowledged, and does not arrive
 				cfg.SecondWriteDelay = 3 * time.Second
-				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
+				w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 			}
 			_, shots, report := fire(t, cfg, func() { w.HealAll(t) })
 			late := 0 // second writes of the region that is behind

@@ -34,7 +34,7 @@ func (s *SentPair) BothAcknowledged() bool {
 // ctx ends it early.
 func (c *Runner) SendPairs(ctx context.Context) []SentPair {
 	c.initialOverwrites, c.initialOverwritesErr = c.readOverwriteCounts()
-	shots := make([]SentPair, c.cfg.PairCount)
+	pairs := make([]SentPair, c.cfg.PairCount)
 	var group errgroup.Group
 	group.SetLimit(maxPairsInFlight)
 	var sent int
@@ -42,15 +42,15 @@ func (c *Runner) SendPairs(ctx context.Context) []SentPair {
 	gen.SendAtRate(ctx, time.Now(), c.cfg.PairsPerSecond, uint64(c.cfg.PairCount), func(i uint64, _ time.Time) {
 		sent = int(i) + 1
 		group.Go(func() error {
-			shots[i].Pair = c.PairAt(int(i))
-			c.sendPair(&shots[i])
+			pairs[i].Pair = c.PairAt(int(i))
+			c.sendPair(&pairs[i])
 			bar.Step()
 			return nil
 		})
 	})
 	_ = group.Wait() // the goroutines never return an error
 	bar.End()
-	return shots[:sent]
+	return pairs[:sent]
 }
 
 // sendPair sends both writes of a pair and waits for their responses or timeouts.
@@ -70,9 +70,9 @@ func (c *Runner) sendPair(s *SentPair) {
 
 // sendWrite sends the pair's first (side 0) or second (side 1) write, and returns the version vector of the response.
 // If minVector is not empty, the region waits until it has applied that vector.
-func (c *Runner) sendWrite(s *SentPair, side int, seen string) (vector string) {
+func (c *Runner) sendWrite(s *SentPair, side int, minVector string) (vector string) {
 	kind, request := c.cfg.Class.BuildWrite(s.Pair.Key, s.Pair.writePayload(side))
-	request.MinVector = seen
+	request.MinVector = minVector
 	var body bytes.Buffer
 	s.SentAt[side] = time.Now()
 	response, err := c.clients[s.Pair.Writes[side].RegionIndex].Do(request, &body)

@@ -43,7 +43,7 @@ func call(i uint64, body string) *CompletedOp {
 	at := func(ms uint64) time.Time { return begun.Add(time.Duration(ms) * time.Millisecond) }
 	c := &CompletedOp{
 		Sample: measure.Sample{
-			Op:          workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", CounterAmount: 3, Request: request.Add("g7-1", 3)},
+			Op:          workload.Op{Index: i, Class: workload.Counter, Kind: workload.Incr, Key: "g7-1", CounterAmount: 3, Request: request.AddToCounter("g7-1", 3)},
 			ScheduledAt: at(i), SentAt: at(i + 1), CompletedAt: at(i + 3), Response: client.Response{Status: 200, ServedBy: "us"},
 		},
 		Session: 4, Target: "eu", Body: []byte(body),

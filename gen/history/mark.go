@@ -76,7 +76,7 @@ func writeWithPeerAck(r RegionClient, write request.Request) (err error) {
 // checker can then detect a region that later loses its ledger.
 func writeOncePerRegion(regions []RegionClient, prefix string) error {
 	for _, r := range regions {
-		if err := writeWithPeerAck(r, request.Add(runMarkerKey(prefix), 1)); err != nil {
+		if err := writeWithPeerAck(r, request.AddToCounter(runMarkerKey(prefix), 1)); err != nil {
 			return err
 		}
 	}

@@ -60,7 +60,7 @@ func findLinearization(history []porcupine.Operation, deadline time.Time) bool {
 		case e.op.Return < e.op.Call:
 			return false
 		case e.isReturn:
-			s.handleReturn(slices.Index(s.runningOps[:], e.op), deadline)
+			s.processOpReturn(slices.Index(s.runningOps[:], e.op), deadline)
 		case isPending(e.op):
 			s.pendingRequestCounts[e.op.Input.(Request)]++
 		case free < 0:
@@ -96,34 +96,36 @@ func sortedCallsAndReturns(history []porcupine.Operation) []callOrReturn {
 	return slices.SortedStableFunc(slices.Values(append(calls, returns...)), func(a, b callOrReturn) int { return cmp.Compare(a.timestamp, b.timestamp) })
 }
 
-// handleReturn processes the return of running operation i, by extending each candidate linearization until it includes
+// processOpReturn processes the return of running operation i, by extending each candidate linearization until it includes
 // that operation. Candidates not processed by the deadline are dropped.
-func (s *beamSearch) handleReturn(i int, deadline time.Time) {
+func (s *beamSearch) processOpReturn(i int, deadline time.Time) {
 	done, seen, least := candidateLinearizations{}, s.candidates, math.MaxInt-maxExtraPendingRequests
 	for todo := slices.SortedFunc(maps.Keys(seen), searchState.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
-		p, used := s.linearizeNoOps(todo[0]), seen[todo[0]]
+		p, assumedRequests := s.linearizeNoOps(todo[0]), seen[todo[0]]
 		if p.linearizedOpsMask&(1<<i) != 0 {
-			done.addIfShorter(searchState{p.handleHolder, p.linearizedOpsMask &^ (1 << i)}, used)
-			least = min(least, len(used))
+			done.addIfShorter(searchState{p.handleHolder, p.linearizedOpsMask &^ (1 << i)}, assumedRequests)
+			least = min(least, len(assumedRequests))
 			continue
 		}
 		for j := range s.runningOps {
-			if next, more, ok := s.linearizeOp(j, p, used); ok && len(more) <= least+maxExtraPendingRequests && len(seen) < maxSearchStates && seen.addIfShorter(next, more) {
+			if next, more, ok := s.linearizeOp(j, p, assumedRequests); ok && len(more) <= least+maxExtraPendingRequests && len(seen) < maxSearchStates && seen.addIfShorter(next, more) {
 				todo = append(todo, next)
 			}
 		}
 	}
-	maps.DeleteFunc(done, func(_ searchState, used []Request) bool { return len(used) > least+maxExtraPendingRequests })
+	maps.DeleteFunc(done, func(_ searchState, assumedRequests []Request) bool {
+		return len(assumedRequests) > least+maxExtraPendingRequests
+	})
 	s.candidates, s.runningOps[i] = done, nil
 }
 
 // addIfShorter adds a candidate linearization that ends in state p, and reports whether it did. It replaces an existing
 // candidate only if the new one relies on fewer requests of unknown outcome.
-func (o candidateLinearizations) addIfShorter(p searchState, used []Request) bool {
-	if best, known := o[p]; known && len(best) <= len(used) {
+func (o candidateLinearizations) addIfShorter(p searchState, assumedRequests []Request) bool {
+	if best, known := o[p]; known && len(best) <= len(assumedRequests) {
 		return false
 	}
-	o[p] = used
+	o[p] = assumedRequests
 	return true
 }
 
@@ -143,7 +145,7 @@ func (s *beamSearch) linearizeNoOps(p searchState) searchState {
 
 // linearizeOp appends running operation i to a partial linearization, and reports whether that is possible. It may
 // first insert requests of unknown outcome to explain the operation's response. These are added to assumedRequests.
-func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchState, []Request, bool) {
+func (s *beamSearch) linearizeOp(i int, p searchState, assumedRequests []Request) (searchState, []Request, bool) {
 	if s.runningOps[i] == nil || p.linearizedOpsMask&(1<<i) != 0 {
 		return p, nil, false
 	}
@@ -152,8 +154,8 @@ func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchSt
 	// nobody, the holder in the response, or the claimant.
 	for _, before := range []string{"", a.Holder, q.Claimant} {
 		if ok, after := stepModel(before, q, a); ok {
-			used, ok = s.appendReleaseAndClaim(p.handleHolder, before, used)
-			return searchState{after, p.linearizedOpsMask | 1<<i}, used, ok
+			assumedRequests, ok = s.appendReleaseAndClaim(p.handleHolder, before, assumedRequests)
+			return searchState{after, p.linearizedOpsMask | 1<<i}, assumedRequests, ok
 		}
 	}
 	return p, nil, false
@@ -161,13 +163,13 @@ func (s *beamSearch) linearizeOp(i int, p searchState, used []Request) (searchSt
 
 // appendReleaseAndClaim appends the release and the claim that move a handle from one holder to another. It returns
 // false unless the history has such requests with an unknown outcome left.
-func (s *beamSearch) appendReleaseAndClaim(from, to string, used []Request) ([]Request, bool) {
+func (s *beamSearch) appendReleaseAndClaim(from, to string, assumedRequests []Request) ([]Request, bool) {
 	for _, q := range []Request{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {
 			continue
 		}
 		left := s.pendingRequestCounts[q]
-		for _, u := range used {
+		for _, u := range assumedRequests {
 			if u == q {
 				left--
 			}
@@ -175,7 +177,7 @@ func (s *beamSearch) appendReleaseAndClaim(from, to string, used []Request) ([]R
 		if left == 0 {
 			return nil, false
 		}
-		used = append(slices.Clip(used), q)
+		assumedRequests = append(slices.Clip(assumedRequests), q)
 	}
-	return used, true
+	return assumedRequests, true
 }

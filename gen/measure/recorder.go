@@ -47,7 +47,7 @@ type opStats struct {
 }
 
 // NewRecorder returns a Recorder for a run that begins at start and sends to the named targets.
-func NewRecorder(start time.Time, places []string) *Recorder {
+func NewRecorder(start time.Time, targetNames []string) *Recorder {
 	r := &Recorder{
 		statsByCategory: map[opCategory]*opStats{},
 		writeStats:      opStats{latency: newHistogram()},
@@ -56,7 +56,7 @@ func NewRecorder(start time.Time, places []string) *Recorder {
 		sendDelays:      newHistogram(),
 		counterTally:    NewCounterTally(),
 	}
-	for _, name := range places {
+	for _, name := range targetNames {
 		r.targets = append(r.targets, newAvailabilityTracker(name, start))
 	}
 	return r

@@ -106,10 +106,10 @@ func (op *Op) UsesHandles() bool {
 	return op.Class == Handle || slices.ContainsFunc(op.BatchLines, BatchLine.UsesHandle)
 }
 
-// RetryBatch returns a copy of the batch op, to send to another region after op got no response. The copy has a
+// CopyBatchForRetry returns a copy of the batch op, to send to another region after op got no response. The copy has a
 // different UniqueTag, so that the checker can see which attempt took effect. It returns false unless op is a batch
 // that claims handles (unique names).
-func (op *Op) RetryBatch() (Op, bool) {
+func (op *Op) CopyBatchForRetry() (Op, bool) {
 	if op.batch == nil || op.batch.UserToCreate == "" {
 		return Op{}, false
 	}

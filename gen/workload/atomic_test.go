@@ -43,10 +43,10 @@ func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
 
 func TestAgain_IsOfBatchesThatClaim(t *testing.T) {
 	closes, opens := BatchSpec{Group: "b", UniqueTag: "r", CounterIncrement: 1, UserToDelete: "ab"}.BuildOp(), BatchSpec{Group: "b", UniqueTag: "r", CounterIncrement: 1, UserToCreate: "ab"}.BuildOp()
-	if _, is := closes.RetryBatch(); is {
+	if _, is := closes.CopyBatchForRetry(); is {
 		t.Error("a batch that claims nothing is repeated")
 	}
-	again, _ := opens.RetryBatch()
+	again, _ := opens.CopyBatchForRetry()
 	if want := strings.NewReplacer(`"r"`, `"r-again"`).Replace(string(opens.Request.Body)); string(again.Request.Body) != want {
 		t.Errorf("the repeat is\n%swant\n%s", again.Request.Body, want)
 	}

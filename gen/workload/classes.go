@@ -58,7 +58,7 @@ type classFuncs struct {
 	class           region.Class
 	fillRandomWrite func(*Workload, *Op)                                       // sets the operation's kind and request to a random write
 	buildWrite      func(key string, m WritePayload) (OpKind, request.Request) // builds the request that writes a payload to a key
-	matchesWrites   func(a request.Response, marks []WritePayload) bool        // reports whether a read shows exactly the given writes
+	matchesWrites   func(a request.Response, payloads []WritePayload) bool     // reports whether a read shows exactly the given writes
 }
 
 func (c DataClass) funcs() classFuncs {
@@ -74,7 +74,7 @@ func (c DataClass) funcs() classFuncs {
 
 const (
 	maxIncrement              = 10 // largest amount of one counter increment or decrement
-	distinctTagsAndFields     = 32 // number of distinct tags, and of distinct field names in preferences records
+	numDistinctTagsAndFields  = 32 // number of distinct tags, and of distinct field names in preferences records
 	claimantCount             = 100
 	claimantCountWithReleases = 3 // number of users who claim and release handles; small, because only the holder's release succeeds
 )
@@ -99,16 +99,16 @@ func (w *Workload) fillRandomCounterWrite(op *Op) {
 		op.Kind, sign = Decr, -1
 	}
 	op.CounterAmount = 1 + w.rand.Int64N(maxIncrement)
-	op.Request = request.Add(op.Key, sign*op.CounterAmount)
+	op.Request = request.AddToCounter(op.Key, sign*op.CounterAmount)
 }
 
 func buildCounterWrite(key string, m WritePayload) (OpKind, request.Request) {
-	return Incr, request.Add(key, m.Increment)
+	return Incr, request.AddToCounter(key, m.Increment)
 }
 
-func counterMatchesWrites(a request.Response, marks []WritePayload) bool {
+func counterMatchesWrites(a request.Response, payloads []WritePayload) bool {
 	var sum int64
-	for _, m := range marks {
+	for _, m := range payloads {
 		sum += m.Increment
 	}
 	return cmp.Or(string(a.Value), "0") == strconv.FormatInt(sum, 10)
@@ -123,17 +123,17 @@ func buildProfileWrite(key string, m WritePayload) (OpKind, request.Request) {
 	return Put, request.PutProfile(key, strconv.AppendQuote(nil, m.UniqueValue))
 }
 
-func profileMatchesWrites(a request.Response, marks []WritePayload) bool {
-	if len(marks) == 0 {
+func profileMatchesWrites(a request.Response, payloads []WritePayload) bool {
+	if len(payloads) == 0 {
 		return a.Value == nil
 	}
-	return string(a.Value) == strconv.Quote(marks[len(marks)-1].UniqueValue)
+	return string(a.Value) == strconv.Quote(payloads[len(payloads)-1].UniqueValue)
 }
 
 // fillRandomTagsWrite makes op add a random tag or, one time in four, remove one. The tag to remove need not be in the set.
 func (w *Workload) fillRandomTagsWrite(op *Op) {
 	remove := w.rand.IntN(4) == 0
-	tag := "tag-" + strconv.Itoa(w.rand.IntN(distinctTagsAndFields))
+	tag := "tag-" + strconv.Itoa(w.rand.IntN(numDistinctTagsAndFields))
 	op.Kind, op.Request = AddTag, request.AddTag(op.Key, tag)
 	if remove {
 		op.Kind, op.Request = RemoveTag, request.RemoveTag(op.Key, tag)
@@ -144,15 +144,15 @@ func buildTagsWrite(key string, m WritePayload) (OpKind, request.Request) {
 	return AddTag, request.AddTag(key, m.UniqueValue)
 }
 
-func tagsMatchWrites(a request.Response, marks []WritePayload) bool {
-	want := payloadValues(marks)
+func tagsMatchWrites(a request.Response, payloads []WritePayload) bool {
+	want := payloadValues(payloads)
 	slices.Sort(want)
 	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
 }
 
 // fillRandomPrefsWrite makes op set one field to a unique value or, one time in eight, remove the field.
 func (w *Workload) fillRandomPrefsWrite(op *Op) {
-	field := w.rand.IntN(distinctTagsAndFields)
+	field := w.rand.IntN(numDistinctTagsAndFields)
 	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
 	if w.rand.IntN(8) == 0 {
 		patch = fmt.Appendf(patch[:0], `{"field-%d":null}`, field)
@@ -164,9 +164,9 @@ func buildPrefsWrite(key string, m WritePayload) (OpKind, request.Request) {
 	return Patch, request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, m.PrefsField, m.UniqueValue))
 }
 
-func prefsMatchWrites(a request.Response, marks []WritePayload) bool {
+func prefsMatchWrites(a request.Response, payloads []WritePayload) bool {
 	got, want := map[string]string{}, map[string]string{}
-	for _, m := range marks {
+	for _, m := range payloads {
 		want[m.PrefsField] = m.UniqueValue
 	}
 	return (a.Value == nil || json.Unmarshal(a.Value, &got) == nil) && maps.Equal(got, want)
@@ -177,8 +177,8 @@ func buildTextWrite(key string, m WritePayload) (OpKind, request.Request) {
 	return SpliceText, request.Splice(key, request.Edit{Insert: m.UniqueValue})
 }
 
-func textMatchesWrites(a request.Response, marks []WritePayload) bool {
-	want := payloadValues(marks)
+func textMatchesWrites(a request.Response, payloads []WritePayload) bool {
+	want := payloadValues(payloads)
 	slices.Reverse(want)
 	return a.Text == strings.Join(want, "")
 }

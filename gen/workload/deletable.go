@@ -36,9 +36,9 @@ func (w *Workload) randomDeletionMode(class DataClass) deletionMode {
 	return neverDeleted
 }
 
-// keyInfix returns the middle part of the key for operation i, such as "d3-". It gives each deletion mode its own keys,
+// keyPartForDeletionMode returns the middle part of the key for operation i, such as "d3-". It gives each deletion mode its own keys,
 // and changes periodically for the modes that switch to new keys.
-func (w *Workload) keyInfix(f deletionMode, i uint64) string {
+func (w *Workload) keyPartForDeletionMode(f deletionMode, i uint64) string {
 	switch f {
 	case neverDeleted:
 		return ""
@@ -75,7 +75,7 @@ func (w *Workload) addDeletionOrExpiry(f deletionMode, rank uint64, op *Op) {
 	if f != deletedOrExpiring {
 		return
 	}
-	if op.expiryAlignment = [4]time.Duration{2: time.Second, 3: 4 * time.Second}[rank%4]; op.expiryAlignment > 0 {
+	if op.expiryWindow = [4]time.Duration{2: time.Second, 3: 4 * time.Second}[rank%4]; op.expiryWindow > 0 {
 		return
 	}
 	op.ifMatch = w.rand.IntN(4) == 0
@@ -107,8 +107,8 @@ func (w *Workload) largePrefsPatch(index uint64) []byte {
 // ReplaceRandomWords, which rebuilds the request.
 func (op *Op) SetExpiryAndCondition(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
-	if op.expiryAlignment > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
-		op.ttl = now.Truncate(op.expiryAlignment).Add(op.expiryAlignment).Sub(now)
+	if op.expiryWindow > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
+		op.ttl = now.Truncate(op.expiryWindow).Add(op.expiryWindow).Sub(now)
 	}
 	switch op.ttl {
 	case 0:

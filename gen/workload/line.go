@@ -58,7 +58,7 @@ func newMultiRecordOp(kind OpKind, c RecordGroupKey, lines []BatchLine) Op {
 	for _, l := range lines {
 		_ = json.NewEncoder(&body).Encode(l) // cannot fail: l.Value is valid JSON
 	}
-	op := Op{Class: Tags, Kind: kind, Key: string(c), BatchLines: lines, Request: request.Atomic(body.Bytes())}
+	op := Op{Class: Tags, Kind: kind, Key: string(c), BatchLines: lines, Request: request.AtomicBatch(body.Bytes())}
 	if kind == Read {
 		op.Request = request.ReadMany(body.Bytes())
 	}

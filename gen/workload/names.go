@@ -18,24 +18,24 @@ func Classes() (all []DataClass) {
 // MergeableClasses returns the classes that any region can write without coordination, in the order in which experiments list
 // them.
 func MergeableClasses() []DataClass {
-	some := slices.DeleteFunc(Classes(), func(c DataClass) bool { return c.funcs().buildWrite == nil })
-	slices.SortFunc(some, func(a, b DataClass) int { return cmp.Compare(a.funcs().class, b.funcs().class) })
-	return some
+	classes := slices.DeleteFunc(Classes(), func(c DataClass) bool { return c.funcs().buildWrite == nil })
+	slices.SortFunc(classes, func(a, b DataClass) int { return cmp.Compare(a.funcs().class, b.funcs().class) })
+	return classes
 }
 
 // DefaultClasses returns the classes of DefaultMix, in the order in which experiments list them.
 func DefaultClasses() []DataClass { return []DataClass{Profile, Counter, Tags, Prefs} }
 
 // ClassNames returns the name of each class.
-func ClassNames(some []DataClass) (names []string) {
-	for _, c := range some {
+func ClassNames(classes []DataClass) (names []string) {
+	for _, c := range classes {
 		names = append(names, c.String())
 	}
 	return names
 }
 
 // JoinClassNames returns the names of the classes separated by commas, for help texts and errors.
-func JoinClassNames(some []DataClass) string { return strings.Join(ClassNames(some), ", ") }
+func JoinClassNames(classes []DataClass) string { return strings.Join(ClassNames(classes), ", ") }
 
 func (c DataClass) String() string { return c.funcs().class.String() }
 

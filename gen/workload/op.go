@@ -22,7 +22,7 @@ type Op struct {
 
 	RecordMayBeDeleted bool          // whether the record may be deleted or expire during the run
 	ifMatch            bool          // whether to send If-Match: *
-	expiryAlignment    time.Duration // if not 0, the record expires at the next multiple of this duration
+	expiryWindow       time.Duration // if not 0, the record expires at the next multiple of this duration
 	ttl                time.Duration // if not 0, the record expires this long after the request is sent
 
 	// BatchLines holds the individual operations of an atomic batch or a multi-record read. Class and Key then identify
@@ -48,12 +48,12 @@ func (c DataClass) BuildWrite(key string, m WritePayload) (OpKind, request.Reque
 
 // MatchesWrites reports whether a read response shows exactly the result of writing the given payloads, in order, to a
 // new key. A zero response stands for an absent key.
-func (c DataClass) MatchesWrites(a request.Response, marks ...WritePayload) bool {
-	return c.funcs().matchesWrites(a, marks)
+func (c DataClass) MatchesWrites(a request.Response, payloads ...WritePayload) bool {
+	return c.funcs().matchesWrites(a, payloads)
 }
 
-func payloadValues(marks []WritePayload) (all []string) {
-	for _, m := range marks {
+func payloadValues(payloads []WritePayload) (all []string) {
+	for _, m := range payloads {
 		all = append(all, m.UniqueValue)
 	}
 	return all

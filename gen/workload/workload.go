@@ -94,7 +94,7 @@ func (w *Workload) OpAt(i uint64) Op {
 		return op
 	}
 	family := w.randomDeletionMode(class)
-	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.KeyPrefix, w.keyInfix(family, i), rank), RecordMayBeDeleted: family != neverDeleted}
+	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.KeyPrefix, w.keyPartForDeletionMode(family, i), rank), RecordMayBeDeleted: family != neverDeleted}
 	if read {
 		op.Kind, op.Request = Read, request.Read(class.String(), op.Key)
 		return op

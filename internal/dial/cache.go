@@ -15,7 +15,7 @@ type cacheEntry struct {
 	lookupDone chan struct{} // closed when the lookup in progress ends; nil if there is none
 }
 
-// lookUp resolves host. If the lookup takes longer than cacheFallbackDelay, it returns the cached addresses, if there
+// lookUp resolves host. If the lookup takes longer than dnsCacheFallbackDelay, it returns the cached addresses, if there
 // are any.
 func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 	d.mu.Lock()
@@ -36,7 +36,7 @@ func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 
 	soon := make(<-chan time.Time)
 	if known {
-		soon = time.After(cacheFallbackDelay)
+		soon = time.After(dnsCacheFallbackDelay)
 	}
 	select {
 	case <-asking:

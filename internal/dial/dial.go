@@ -24,10 +24,10 @@ type Dialer struct {
 }
 
 const (
-	staggerDelay       = 250 * time.Millisecond // the delay before the next address is tried in parallel (RFC 8305)
-	cacheFallbackDelay = 250 * time.Millisecond // how long to wait for a lookup before using the cached addresses
-	lookupTimeout      = 30 * time.Second       // allows two attempts of 5 s at each of three name servers (resolv.conf(5))
-	maxAddresses       = 16                     // the maximum number of addresses tried for one name
+	nextAddressDialDelay  = 250 * time.Millisecond // the delay before the next address is tried in parallel (RFC 8305)
+	dnsCacheFallbackDelay = 250 * time.Millisecond // how long to wait for a lookup before using the cached addresses
+	lookupTimeout         = 30 * time.Second       // allows two attempts of 5 s at each of three name servers (resolv.conf(5))
+	maxAddresses          = 16                     // the maximum number of addresses tried for one name
 )
 
 // DialContext connects to the first of the host's addresses that accepts the connection.
@@ -45,7 +45,7 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 
 func (d *Dialer) connect(ctx context.Context, network, address string) (net.Conn, error) {
 	if d.Timeout > 0 {
-		limited, cancel := WithSoftTimeout(ctx, d.Timeout)
+		limited, cancel := WithLoadTolerantTimeout(ctx, d.Timeout)
 		defer cancel()
 		ctx = limited
 	}
@@ -80,7 +80,7 @@ func (d *Dialer) dialStaggered(ctx context.Context, network string, hosts []stri
 				conn, err := d.connect(ctx, network, address)
 				attempts <- dialResult{conn, err}
 			}()
-			next.Reset(staggerDelay)
+			next.Reset(nextAddressDialDelay)
 		case a := <-attempts:
 			pending--
 			if a.err == nil {

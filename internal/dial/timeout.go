@@ -9,7 +9,7 @@ import (
 
 // WithLoadTolerantTimeout is like context.WithTimeout, but the timeout stretches when this process is short of CPU.
 // Local overload is then not mistaken for a slow peer. On expiry, the context's cause is os.ErrDeadlineExceeded.
-func WithSoftTimeout(ctx context.Context, limit time.Duration) (context.Context, func()) {
+func WithLoadTolerantTimeout(ctx context.Context, limit time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		const steps = 10 // sleep in several steps, so that each adds the current scheduling delay to the timeout

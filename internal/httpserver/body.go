@@ -50,7 +50,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 // BodyUnread reports whether part of the body of req is still unread.
 func BodyUnread(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
-	return !ok || req.RequestBodyStream() != nil && c.lastFullyReadRequest != req.ConnRequestNum()
+	return !ok || req.RequestBodyStream() != nil && c.lastFullyReadRequestNumber != req.ConnRequestNum()
 }
 
 // markBodyRead records that the body of req was read completely. It returns io.ErrUnexpectedEOF if the client hung up
@@ -60,17 +60,17 @@ func markBodyRead(req *fasthttp.RequestCtx) error {
 		if c.sawEOF {
 			return io.ErrUnexpectedEOF
 		}
-		c.lastFullyReadRequest = req.ConnRequestNum()
+		c.lastFullyReadRequestNumber = req.ConnRequestNum()
 	}
 	return nil
 }
 
 // Gunzip decompresses the body of req into the empty buffer b. It returns ErrTooLarge for a result of more
 // than limit bytes, and ErrNoMemory if the memory budget is exhausted.
-func Gunzip(req *fasthttp.RequestCtx, b, packed []byte, limit int) ([]byte, error) {
+func Gunzip(req *fasthttp.RequestCtx, b, compressed []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
 	unpacked := limitedBuffer{c, b, limit}
-	_, err := fasthttp.WriteGunzip(&unpacked, packed)
+	_, err := fasthttp.WriteGunzip(&unpacked, compressed)
 	return unpacked.bytes, err
 }
 
@@ -97,6 +97,6 @@ func (b *limitedBuffer) Write(p []byte) (n int, err error) {
 // reset the connection and lose the response. Call it for every error response.
 func LingerIfBodyUnread(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
-		c.clientSending.Store(BodyUnread(req))
+		c.clientMayStillBeSending.Store(BodyUnread(req))
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ClientGone reports whether the client of req has hung up. The server does not notice this by itself, because it does
+// ClientDisconnected reports whether the client of req has hung up. The server does not notice this by itself, because it does
 // not read from a connection while a handler runs.
-func ClientGone(req *fasthttp.RequestCtx) bool {
+func ClientDisconnected(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
 	return ok && c.socket != nil && c.socket.AtEOF()
 }

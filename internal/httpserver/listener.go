@@ -20,8 +20,8 @@ const (
 	lingerTimeout = 10 * time.Second
 	// acceptRetryDelay is the delay before Accept tries again after running out of file descriptors.
 	acceptRetryDelay = 100 * time.Millisecond
-	// tlsHandshakeRecord is the first byte that a TLS client sends.
-	tlsHandshakeRecord = 0x16
+	// tlsHandshakeRecordType is the first byte that a TLS client sends.
+	tlsHandshakeRecordType = 0x16
 )
 
 // listener is a net.Listener that tracks and limits the connections that it has accepted.
@@ -41,14 +41,14 @@ type listener struct {
 // conn is the connection of one client.
 type conn struct {
 	net.Conn
-	rawConn              net.Conn     // the accepted connection without wrappers; safe for concurrent reads
-	socket               *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
-	listener             *listener
-	receivedData         bool        // the client has sent at least one byte
-	sawEOF               bool        // the client has closed its side of the connection
-	lastFullyReadRequest uint64      // the number of the last request whose body was read completely
-	clientSending        atomic.Bool // the client may still be sending its last request
-	closeOnce            sync.Once
+	rawConn                    net.Conn     // the accepted connection without wrappers; safe for concurrent reads
+	socket                     *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
+	listener                   *listener
+	receivedData               bool        // the client has sent at least one byte
+	sawEOF                     bool        // the client has closed its side of the connection
+	lastFullyReadRequestNumber uint64      // the number of the last request whose body was read completely
+	clientMayStillBeSending    atomic.Bool // the client may still be sending its last request
+	closeOnce                  sync.Once
 
 	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
 	idleSince     atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
@@ -125,9 +125,9 @@ func (cs *listener) closeAll() {
 // Read implements net.Conn. It is not safe for concurrent use.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if !c.receivedData && n > 0 && p[0] == tlsHandshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
+	if !c.receivedData && n > 0 && p[0] == tlsHandshakeRecordType { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
 		_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
-		c.clientSending.Store(true)
+		c.clientMayStillBeSending.Store(true)
 		return 0, io.EOF
 	}
 	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
@@ -141,7 +141,7 @@ func (c *conn) Read(p []byte) (int, error) {
 func (c *conn) Close() error {
 	c.closeOnce.Do(func() {
 		half, ok := c.rawConn.(interface{ CloseWrite() error })
-		if ok && c.clientSending.Load() && half.CloseWrite() == nil {
+		if ok && c.clientMayStillBeSending.Load() && half.CloseWrite() == nil {
 			go c.lingerAndClose()
 		} else {
 			c.closeNow()

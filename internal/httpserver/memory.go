@@ -20,10 +20,10 @@ const DefaultMemoryBudget = 256 << 20
 const smallBodyLimit = 64<<10 + 1 // one extra byte to detect the end of the body
 
 // MaxUnbudgetedBodyBytes is the size up to which a body is too small to be charged to a memory budget.
-const TinyBodyLimit = 4 << 10
+const MaxUnbudgetedBodyBytes = 4 << 10
 
-// IsSmallBody reports whether a body of n bytes is between TinyBodyLimit and smallBodyLimit.
-func IsSmallBody(n int) bool { return TinyBodyLimit < n && n < smallBodyLimit }
+// IsSmallBody reports whether a body of n bytes is between MaxUnbudgetedBodyBytes and smallBodyLimit.
+func IsSmallBody(n int) bool { return MaxUnbudgetedBodyBytes < n && n < smallBodyLimit }
 
 // reserveSmallBodyMemory charges n bytes to the budget for small bodies, which keeps a flood of requests from stalling
 // commits. It is called after the body has arrived, so that slow clients reserve nothing.

@@ -159,7 +159,7 @@ func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	second.wants(503)
 	second.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n", little, strings.Repeat("a", little)))
 	second.wants(503)
-	tiny := send(t, address, httpserver.TinyBodyLimit, httpserver.TinyBodyLimit)
+	tiny := send(t, address, httpserver.MaxUnbudgetedBodyBytes, httpserver.MaxUnbudgetedBodyBytes)
 	<-reads
 	close(response)
 	tiny.wants(200)

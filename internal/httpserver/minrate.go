@@ -11,8 +11,8 @@ const minBytesPerSecond = 1 << 10
 
 // minBytesPerWindow returns how many bytes a client must transfer within the given duration to have its deadline
 // extended.
-func minBytesPerWindow(limit time.Duration) int {
-	return max(1, int(limit.Seconds()*minBytesPerSecond))
+func minBytesPerWindow(window time.Duration) int {
+	return max(1, int(window.Seconds()*minBytesPerSecond))
 }
 
 // maxUnsentBytes limits how much unsent response data the kernel buffers. With the default of several megabytes, the

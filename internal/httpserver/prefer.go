@@ -12,8 +12,8 @@ const MaxPreferredWait = 30 * time.Second
 
 // PreferredWait returns the duration of the first valid "Prefer: wait=N" among the header values, capped at MaxPreferredWait,
 // and whether there is one. Invalid preferences are ignored, as RFC 7240 requires.
-func PreferredWait(lists [][]byte) (time.Duration, bool) {
-	for name, value := range preferences(lists) {
+func PreferredWait(headerValues [][]byte) (time.Duration, bool) {
+	for name, value := range preferences(headerValues) {
 		seconds, err := strconv.ParseFloat(string(value), 64)
 		if bytes.EqualFold(name, []byte("wait")) && err == nil && seconds >= 0 {
 			return time.Duration(min(seconds, MaxPreferredWait.Seconds()) * float64(time.Second)), true
@@ -24,8 +24,8 @@ func PreferredWait(lists [][]byte) (time.Duration, bool) {
 
 // PrefersMinimal reports whether the first "return" preference is "return=minimal", which asks for a response without a
 // body.
-func PrefersMinimal(lists [][]byte) bool {
-	for name, value := range preferences(lists) {
+func PrefersMinimal(headerValues [][]byte) bool {
+	for name, value := range preferences(headerValues) {
 		if bytes.EqualFold(name, []byte("return")) {
 			return bytes.EqualFold(value, []byte("minimal"))
 		}
@@ -34,9 +34,9 @@ func PrefersMinimal(lists [][]byte) bool {
 }
 
 // preferences yields the name and value of each preference in the values of Prefer headers, without parameters.
-func preferences(lists [][]byte) iter.Seq2[[]byte, []byte] {
+func preferences(headerValues [][]byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
-		for _, list := range lists {
+		for _, list := range headerValues {
 			for preference := range bytes.SplitSeq(list, []byte{','}) {
 				preference, _, _ = bytes.Cut(preference, []byte{';'})
 				name, value, _ := bytes.Cut(preference, []byte{'='})

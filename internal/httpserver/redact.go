@@ -19,10 +19,10 @@ type redactedError struct{ error }
 func (e redactedError) Error() string { return redactQuoted(e.error.Error()) }
 func (e redactedError) Unwrap() error { return e.error }
 
-// debugLog implements fasthttp.Logger.
-type debugLog struct{ *slog.Logger }
+// fasthttpDebugLogger implements fasthttp.Logger.
+type fasthttpDebugLogger struct{ *slog.Logger }
 
-func (l debugLog) Printf(format string, args ...any) {
+func (l fasthttpDebugLogger) Printf(format string, args ...any) {
 	for i, arg := range args {
 		if err, ok := arg.(error); ok {
 			args[i] = redactedError{err}

@@ -97,7 +97,7 @@ func (s *Server) newFastHTTPServer() *fasthttp.Server {
 		NoDefaultServerHeader:        true,
 		NoDefaultContentType:         true,
 		SecureErrorLogMessage:        true,
-		Logger:                       debugLog{s.Log},
+		Logger:                       fasthttpDebugLogger{s.Log},
 	}
 }
 
@@ -118,5 +118,5 @@ func (s *Server) handleReadError(req *fasthttp.RequestCtx, err error) {
 		return
 	}
 	s.ErrorHandler(req, redactedError{err})
-	c.clientSending.Store(true)
+	c.clientMayStillBeSending.Store(true)
 }

@@ -18,7 +18,7 @@ const streamShutdownGrace = 200 * time.Millisecond
 // BeginStream marks the response to req as a long-lived stream. A stream does not count toward MaxConns or delay
 // shutdown, and its connection is not reused. BeginStream returns false if there are too many streams or too few file
 // descriptors.
-func BeginStream(req *fasthttp.RequestCtx, files int) bool {
+func BeginStream(req *fasthttp.RequestCtx, descriptorCount int) bool {
 	c, ok := req.Conn().(*conn)
 	if !ok {
 		return false
@@ -26,7 +26,7 @@ func BeginStream(req *fasthttp.RequestCtx, files int) bool {
 	cs := c.listener
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	if n := len(cs.streamingConns); n >= cmp.Or(cs.server.MaxStreams, MaxStreams) || uint64((n+1)*files) > fileDescriptorLimit()/4*3 {
+	if n := len(cs.streamingConns); n >= cmp.Or(cs.server.MaxStreams, MaxStreams) || uint64((n+1)*descriptorCount) > fileDescriptorLimit()/4*3 {
 		return false
 	}
 	delete(cs.openConns, c)

@@ -19,7 +19,7 @@ const Timeout = 2 * time.Second
 // Get returns nil if a GET of url gets status 200. Otherwise it returns the reason given in the response, or the
 // connection error.
 func Get(ctx context.Context, url string) error {
-	resp, err := request.Request{Method: http.MethodGet}.Open(ctx, request.DirectClient(), url)
+	resp, err := request.Request{Method: http.MethodGet}.Open(ctx, request.NewClientWithoutProxy(), url)
 	if dial := (*net.OpError)(nil); errors.As(err, &dial) {
 		return dial.Err
 	}

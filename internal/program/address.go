@@ -21,7 +21,7 @@ import (
 func WaitUntilBindable(ctx context.Context, log *slog.Logger, addresses ...string) error {
 	for _, address := range addresses {
 		for waits := false; ; waits = true {
-			err := temporaryListenError(ctx, address)
+			err := probeForTemporaryListenError(ctx, address)
 			if err == nil {
 				break
 			}
@@ -38,9 +38,9 @@ func WaitUntilBindable(ctx context.Context, log *slog.Logger, addresses ...strin
 	return nil
 }
 
-// temporaryListenError tries to listen on the host of address. It returns only errors that may go away by themselves:
+// probeForTemporaryListenError tries to listen on the host of address. It returns only errors that may go away by themselves:
 // the name does not resolve, or the address is not assigned yet.
-func temporaryListenError(ctx context.Context, address string) error {
+func probeForTemporaryListenError(ctx context.Context, address string) error {
 	host, _, _ := net.SplitHostPort(address)
 	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
 	if err == nil {
@@ -54,7 +54,7 @@ func temporaryListenError(ctx context.Context, address string) error {
 
 // CheckNotResolvedToLoopback rejects host names that resolve to loopback in a multi-machine deployment, where peers
 // could not connect. Debian's /etc/hosts often maps the machine's own name to loopback.
-func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...string) error {
+func CheckNotResolvedToLoopback(ctx context.Context, world *topology.Topology, addresses ...string) error {
 	elsewhere := func(r topology.Region) bool { return !resolvesToLoopback(ctx, r.HTTP) }
 	for _, address := range addresses {
 		if !loopback.IsHost(address) && resolvesToLoopback(ctx, address) && slices.ContainsFunc(world.Regions, elsewhere) {

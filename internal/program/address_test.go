@@ -68,7 +68,7 @@ func TestCheckReachable(t *testing.T) {
 		"an address of the network":     {"far.example.com:8101", "us.example.com:8102", false},
 	} {
 		world := &topology.Topology{Regions: []topology.Region{{Name: "eu", HTTP: c.own}, {Name: "us", HTTP: c.other}}}
-		if err := program.CheckReachable(t.Context(), world, c.own); (err != nil) != c.fails {
+		if err := program.CheckNotResolvedToLoopback(t.Context(), world, c.own); (err != nil) != c.fails {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

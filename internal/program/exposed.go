@@ -7,12 +7,12 @@ import (
 )
 
 // EnableTLSAdvice tells the operator how to secure a deployment that is exposed without TLS.
-const InsecureExposureAdvice = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
+const EnableTLSAdvice = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
 
-// WarnIfExposed logs a warning if other machines can reach the deployment without TLS and credentials, unless
+// WarnIfExposedWithoutTLS logs a warning if other machines can reach the deployment without TLS and credentials, unless
 // topology.yaml allows that.
-func WarnIfExposed(log *slog.Logger, world *topology.Topology) {
+func WarnIfExposedWithoutTLS(log *slog.Logger, world *topology.Topology) {
 	if exposed := world.FirstUnprotectedAddress(); exposed != "" {
-		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", InsecureExposureAdvice)
+		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", EnableTLSAdvice)
 	}
 }

@@ -21,12 +21,12 @@ func ProgressWriter(c *cli.Command) io.Writer {
 }
 
 // PrintResult prints a command's result: as JSON if -json is set, and otherwise by calling printText.
-func PrintResult(c *cli.Command, found any, text func(io.Writer)) error {
+func PrintResult(c *cli.Command, result any, printText func(io.Writer)) error {
 	if !c.Bool("json") {
-		text(c.Root().Writer)
+		printText(c.Root().Writer)
 		return nil
 	}
 	out := json.NewEncoder(c.Root().Writer)
 	out.SetIndent("", "  ")
-	return out.Encode(found)
+	return out.Encode(result)
 }

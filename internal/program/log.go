@@ -21,7 +21,7 @@ func newLogger(c *cli.Command) (*slog.Logger, error) {
 		return nil, fmt.Errorf("-log-level %s: use debug, info, warn or error", c.String("log-level"))
 	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else a write to a closed stderr ends the process
-	out := &logWriter{dest: c.Root().ErrWriter}
+	out := &nonBlockingLogWriter{dest: c.Root().ErrWriter}
 	c.Root().ErrWriter = out // so that the command's final error also goes through the non-blocking writer
 	log.SetOutput(out)       // libraries print through the standard logger
 	return slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: level})), nil
@@ -33,10 +33,10 @@ const (
 	logFlushTimeout     = time.Second            // how long an exiting program waits for buffered lines
 )
 
-// logWriter writes log lines without blocking the program when the reader has stalled or gone. Write waits up to
+// nonBlockingLogWriter writes log lines without blocking the program when the reader has stalled or gone. Write waits up to
 // logWriteTimeout for its line. After a timeout, Write only buffers lines until the reader has caught up. Lines beyond
 // maxBufferedLogBytes are dropped.
-type logWriter struct {
+type nonBlockingLogWriter struct {
 	dest io.Writer
 
 	mu            sync.Mutex
@@ -47,7 +47,7 @@ type logWriter struct {
 }
 
 // Write implements io.Writer. It never returns an error.
-func (o *logWriter) Write(line []byte) (int, error) {
+func (o *nonBlockingLogWriter) Write(line []byte) (int, error) {
 	if o.enqueue(line) {
 		o.waitForFlush(logWriteTimeout)
 	}
@@ -56,7 +56,7 @@ func (o *logWriter) Write(line []byte) (int, error) {
 
 // enqueue buffers line, or drops it if the buffer is full. It reports whether the caller should wait for the line to be
 // written.
-func (o *logWriter) enqueue(line []byte) bool {
+func (o *nonBlockingLogWriter) enqueue(line []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if len(o.bufferedLines)+len(line) > maxBufferedLogBytes {
@@ -72,7 +72,7 @@ func (o *logWriter) enqueue(line []byte) bool {
 }
 
 // waitForFlush returns when all lines are written, or after limit.
-func (o *logWriter) waitForFlush(limit time.Duration) {
+func (o *nonBlockingLogWriter) waitForFlush(limit time.Duration) {
 	o.mu.Lock()
 	written := o.flushed
 	o.mu.Unlock()
@@ -88,7 +88,7 @@ func (o *logWriter) waitForFlush(limit time.Duration) {
 	}
 }
 
-func (o *logWriter) drain() {
+func (o *nonBlockingLogWriter) drain() {
 	for lines := o.takeBuffered(); len(lines) > 0; lines = o.takeBuffered() {
 		_, _ = o.dest.Write(lines) // a failure to write the log cannot be reported anywhere
 	}
@@ -96,7 +96,7 @@ func (o *logWriter) drain() {
 
 // takeBuffered removes and returns the buffered log lines. If there are none, it signals that the flush is complete.
 // The caller must then stop draining.
-func (o *logWriter) takeBuffered() []byte {
+func (o *nonBlockingLogWriter) takeBuffered() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	lines := o.bufferedLines

@@ -34,7 +34,7 @@ func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 	if err != nil {
 		fmt.Fprintf(command.ErrWriter, "%s: %v\n", command.Name, err)
 	}
-	if log, ok := command.ErrWriter.(*logWriter); ok {
+	if log, ok := command.ErrWriter.(*nonBlockingLogWriter); ok {
 		log.waitForFlush(logFlushTimeout)
 	}
 	if err == nil {

@@ -28,11 +28,11 @@ type Bar struct {
 }
 
 // Start returns a progress bar for total steps. If out is nil, the bar prints nothing.
-func Start(out io.Writer, what string, total int) *Bar {
+func Start(out io.Writer, description string, total int) *Bar {
 	out = cmp.Or(out, io.Discard)
-	b := &Bar{out: out, description: what, totalSteps: total, lastPrinted: time.Now()}
+	b := &Bar{out: out, description: description, totalSteps: total, lastPrinted: time.Now()}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(what),
+		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(description),
 			progressbar.OptionClearOnFinish(), progressbar.OptionShowCount(), progressbar.OptionSetPredictTime(true),
 			progressbar.OptionThrottle(100*time.Millisecond))
 	}
@@ -54,15 +54,15 @@ func (b *Bar) Step() {
 }
 
 // Update sets the number of completed steps and the status text.
-func (b *Bar) Update(done int, how string) {
+func (b *Bar) Update(done int, status string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.bar != nil {
-		b.bar.Describe(how)
+		b.bar.Describe(status)
 		_ = b.bar.Set(done)
 	} else if time.Since(b.lastPrinted) >= plainOutputInterval {
 		b.lastPrinted = time.Now()
-		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.totalSteps, how)
+		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.totalSteps, status)
 	}
 }
 
@@ -87,8 +87,8 @@ func (b *Bar) End() {
 }
 
 // StartTimed starts a bar that advances once a second for the given duration, or until end is called.
-func StartTimed(out io.Writer, what string, duration time.Duration) (end func()) {
-	b := Start(out, what+", seconds", int(duration.Seconds()))
+func StartTimed(out io.Writer, description string, duration time.Duration) (end func()) {
+	b := Start(out, description+", seconds", int(duration.Seconds()))
 	stop := make(chan struct{})
 	var moving sync.WaitGroup
 	moving.Go(func() {
@@ -118,8 +118,8 @@ type ServiceBar struct {
 }
 
 // StartServiceBar returns a progress bar that advances each time a service reports doneStatus.
-func StartServiceBar(out io.Writer, parts int, first, last string) *ServiceBar {
-	return &ServiceBar{Bar: Start(out, "parts", parts), startStatus: first, doneStatus: last, startedAt: time.Now()}
+func StartServiceBar(out io.Writer, serviceCount int, startStatus, doneStatus string) *ServiceBar {
+	return &ServiceBar{Bar: Start(out, "parts", serviceCount), startStatus: startStatus, doneStatus: doneStatus, startedAt: time.Now()}
 }
 
 func (p *ServiceBar) Report(part, note string) {

@@ -14,10 +14,10 @@ import (
 const ChangesPath = "/changes"
 
 // Changes returns a request for the change feed of the given key prefixes. If lastEventID is "", the feed starts now.
-func Changes(prefixes []string, after string) Request {
+func Changes(prefixes []string, lastEventID string) Request {
 	query := url.Values{"prefix": prefixes}
-	if after != "" {
-		query.Set("after", after)
+	if lastEventID != "" {
+		query.Set("after", lastEventID)
 	}
 	return Request{Method: http.MethodGet, Path: ChangesPath + "?" + query.Encode()}
 }

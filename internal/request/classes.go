@@ -56,23 +56,23 @@ func PutProfile(key string, value []byte) Request {
 	return Request{Method: http.MethodPut, Path: recordPath("profile", key), Body: value}
 }
 
-// Add returns a request that changes a counter by the given amount, which may be negative.
-func Add(key string, by int64) Request {
+// AddToCounter returns a request that changes a counter by the given amount, which may be negative.
+func AddToCounter(key string, by int64) Request {
 	action := "/incr"
 	if by < 0 {
 		action, by = "/decr", -by
 	}
-	return newAmountRequest(recordPath("counter", key)+action, by)
+	return newPostWithAmount(recordPath("counter", key)+action, by)
 }
 
 // AddTag returns a request that adds a tag to a set.
 func AddTag(key, tag string) Request {
-	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/add", Body: jsonObject("tag", tag)}
+	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/add", Body: singleFieldJSONObject("tag", tag)}
 }
 
 // RemoveTag returns a request that removes a tag from a set.
 func RemoveTag(key, tag string) Request {
-	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/remove", Body: jsonObject("tag", tag)}
+	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/remove", Body: singleFieldJSONObject("tag", tag)}
 }
 
 // Edit is a change to a text: it removes Delete characters at offset At, and inserts Insert there. Characters are
@@ -108,7 +108,7 @@ func PatchPrefs(key string, fields []byte) Request {
 
 // Claim returns a request that assigns a handle (a unique name) to claimant, unless another claimant holds it.
 func Claim(name, claimant string) Request {
-	return Request{Method: http.MethodPut, Path: recordPath("handle", name), Body: jsonObject("claimant", claimant)}
+	return Request{Method: http.MethodPut, Path: recordPath("handle", name), Body: singleFieldJSONObject("claimant", claimant)}
 }
 
 // Release returns a request that frees a handle (a unique name) held by claimant.

@@ -17,8 +17,8 @@ import (
 const maxResponseBytes = 64 << 20
 
 // Send sends the request once to the region or router at baseURL, and returns the response and its whole body.
-func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http.Response, []byte, error) {
-	resp, err := r.Open(ctx, via, base)
+func (r Request) Send(ctx context.Context, client *http.Client, baseURL string) (*http.Response, []byte, error) {
+	resp, err := r.Open(ctx, client, baseURL)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -28,8 +28,8 @@ func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http
 }
 
 // Open is like Send, but the caller must read and close the response body.
-func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, r.Method, base+r.Path, bytes.NewReader(r.Body))
+func (r Request) Open(ctx context.Context, client *http.Client, baseURL string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, r.Method, baseURL+r.Path, bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, err
 	}
@@ -55,26 +55,26 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	if len(r.Body) > 0 {
 		req.Header.Set("Content-Type", "application/json")
 	}
-	return via.Do(req)
+	return client.Do(req)
 }
 
 // Do sends the request once and parses the response. An error response is returned as a *Problem.
-func Do(ctx context.Context, via *http.Client, base string, r Request) (Response, error) {
-	resp, body, err := r.Send(ctx, via, base)
+func Do(ctx context.Context, client *http.Client, baseURL string, r Request) (Response, error) {
+	resp, body, err := r.Send(ctx, client, baseURL)
 	if err != nil {
-		return Response{}, withoutScheme(err)
+		return Response{}, stripURLSchemeFromError(err)
 	}
 	return r.ParseResponse(resp, body)
 }
 
 // GetJSON fetches a JSON route of a region or router, such as /status, and decodes the response.
-func GetJSON(ctx context.Context, via *http.Client, base, path string, into any) error {
-	return CallJSON(ctx, via, http.MethodGet, base, path, into)
+func GetJSON(ctx context.Context, client *http.Client, baseURL, path string, into any) error {
+	return CallJSON(ctx, client, http.MethodGet, baseURL, path, into)
 }
 
 // CallJSON is like GetJSON, but uses the given method. It is for routes that change a router's state.
-func CallJSON(ctx context.Context, via *http.Client, method, base, path string, into any) error {
-	body, err := Fetch(ctx, via, method, base, path)
+func CallJSON(ctx context.Context, client *http.Client, method, baseURL, path string, into any) error {
+	body, err := Fetch(ctx, client, method, baseURL, path)
 	if err != nil {
 		return err
 	}
@@ -85,13 +85,13 @@ func CallJSON(ctx context.Context, via *http.Client, method, base, path string, 
 }
 
 // Fetch sends a request without a body, and returns the body of the response. Any status but 200 yields a *Problem.
-func Fetch(ctx context.Context, via *http.Client, method, base, path string) ([]byte, error) {
+func Fetch(ctx context.Context, client *http.Client, method, baseURL, path string) ([]byte, error) {
 	r := Request{Method: method, Path: path}
-	resp, body, err := r.Send(ctx, via, base)
+	resp, body, err := r.Send(ctx, client, baseURL)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		_, err = r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
 	}
-	return body, withoutScheme(err)
+	return body, stripURLSchemeFromError(err)
 }
 
 // RootCause returns the innermost error that err wraps, such as "connection refused" for a failed request.
@@ -103,15 +103,15 @@ func RootCause(err error) error {
 }
 
 // stripURLSchemeFromError removes "http://" from the URL in err. It would mislead, because the dialer may add TLS.
-func withoutScheme(err error) error {
+func stripURLSchemeFromError(err error) error {
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		failed.URL = strings.TrimPrefix(failed.URL, "http://")
 	}
 	return err
 }
 
-// DirectClient returns an HTTP client that ignores HTTP_PROXY. It opens a new connection for each request, because the
+// NewClientWithoutProxy returns an HTTP client that ignores HTTP_PROXY. It opens a new connection for each request, because the
 // server may be killed between requests.
-func DirectClient() *http.Client {
+func NewClientWithoutProxy() *http.Client {
 	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 }

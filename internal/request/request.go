@@ -38,8 +38,8 @@ func (r Request) IsRead() bool {
 
 func recordPath(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
 
-// jsonObject returns a JSON object whose only member is the given name and string.
-func jsonObject(name, text string) []byte {
+// singleFieldJSONObject returns a JSON object whose only member is the given name and string.
+func singleFieldJSONObject(name, text string) []byte {
 	quoted, _ := json.Marshal(text) // strings always encode
 	return []byte(`{"` + name + `":` + string(quoted) + `}`)
 }
@@ -59,9 +59,9 @@ func Batch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: batchPath, Body: lines}
 }
 
-// Atomic returns a request for a batch whose writes all commit or all fail. The writes may claim and release unique
+// AtomicBatch returns a request for a batch whose writes all commit or all fail. The writes may claim and release unique
 // names.
-func Atomic(lines []byte) Request {
+func AtomicBatch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: atomicBatchPath, Body: lines, MinBatchFormat: format.Atomic}
 }
 

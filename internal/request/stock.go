@@ -25,18 +25,18 @@ const FreezeStockPath = "/freeze"
 
 // AddStock returns a request that puts units on sale.
 func AddStock(key string, units int64) Request {
-	return newAmountRequest(recordPath("stock", key)+"/add", units)
+	return newPostWithAmount(recordPath("stock", key)+"/add", units)
 }
 
 // TakeStock returns a request that removes the given number of units from a stock, as for a sale: all of them or none.
 func TakeStock(key string, units int64) Request {
-	return newAmountRequest(recordPath("stock", key)+"/take", units)
+	return newPostWithAmount(recordPath("stock", key)+"/take", units)
 }
 
 // ReleaseFrozenStock returns a request that puts the given number of frozen (withheld) units back on sale. The stock's
 // remaining frozen units are written off.
 func ReleaseFrozenStock(key string, units int64) Request {
-	return newAmountRequest(recordPath("release", key), units)
+	return newPostWithAmount(recordPath("release", key), units)
 }
 
 // FreezeStock returns a request that withholds the given region's share of all stock from sale. Any other region
@@ -45,6 +45,6 @@ func FreezeStock(region string) Request {
 	return Request{Method: http.MethodPost, Path: FreezeStockPath, Region: region}
 }
 
-func newAmountRequest(path string, by int64) Request {
+func newPostWithAmount(path string, by int64) Request {
 	return Request{Method: http.MethodPost, Path: path, Body: append(strconv.AppendInt([]byte(`{"by":`), by, 10), '}')}
 }

@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// pendingRequest is the state of a call of SendAndWait.
-type pendingRequest struct {
+// sendAndWaitState is the state of a call of SendAndWait.
+type sendAndWaitState struct {
 	request         []byte
 	callback        func(fd uintptr) bool // Conn.sendAndWaitCallback, bound once to avoid an allocation per call
 	sent            bool

@@ -23,16 +23,16 @@ type Stream interface {
 type Conn struct {
 	Stream
 	raw             syscall.RawConn
-	readOp, writeOp ioOp
-	pending         pendingRequest
+	readOp, writeOp syscallState
+	pending         sendAndWaitState
 }
 
 // New wraps a connection, which must not be nil, so that it uses raw system calls.
 func New(c Stream) *Conn {
 	raw, _ := c.SyscallConn() // fails only for a nil connection
 	conn := &Conn{Stream: c, raw: raw}
-	conn.readOp = ioOp{syscall: read, waitReady: raw.Read}
-	conn.writeOp = ioOp{syscall: write, waitReady: raw.Write}
+	conn.readOp = syscallState{syscall: read, waitReady: raw.Read}
+	conn.writeOp = syscallState{syscall: write, waitReady: raw.Write}
 	conn.readOp.callback, conn.writeOp.callback, conn.pending.callback = conn.readOp.trySyscall, conn.writeOp.trySyscall, conn.sendAndWaitCallback
 	return conn
 }
@@ -61,7 +61,7 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 }
 
 // syscallState holds the arguments and results of a connection's read or write. It is reused to avoid allocations.
-type ioOp struct {
+type syscallState struct {
 	syscall   func(fd uintptr, p []byte) (int, error)
 	waitReady func(ready func(fd uintptr) bool) error
 	callback  func(fd uintptr) bool // the method trySyscall, bound once to avoid an allocation per call
@@ -73,7 +73,7 @@ type ioOp struct {
 }
 
 // run waits until the socket is ready, and then reads or writes p once.
-func (t *ioOp) run(p []byte) (int, error) {
+func (t *syscallState) run(p []byte) (int, error) {
 	t.buf = p
 	err := t.waitReady(t.callback)
 	t.buf = nil
@@ -87,7 +87,7 @@ func (t *ioOp) run(p []byte) (int, error) {
 }
 
 // trySyscall makes the system call, and reports whether the socket was ready.
-func (t *ioOp) trySyscall(fd uintptr) bool {
+func (t *syscallState) trySyscall(fd uintptr) bool {
 	t.bytesTransferred, t.err = t.syscall(fd, t.buf)
 	return t.err != syscall.EAGAIN
 }

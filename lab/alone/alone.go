@@ -47,7 +47,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := validateTopology(l.BaseTopology()); err != nil {
 		return err
 	}
-	steps := planSteps(l)
+	steps := planLoadSteps(l)
 	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return recordPeerLogs(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
@@ -57,9 +57,9 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		if err := preallocateWAL(ctx, w, steps); err != nil {
 			return err
 		}
-		return withFakePeers(ctx, w, func(ctx context.Context, players []*fakePeer) error {
+		return withFakePeers(ctx, w, func(ctx context.Context, fakePeers []*fakePeer) error {
 			for _, s := range steps {
-				if err := s.measure(ctx, w, players); err != nil {
+				if err := s.measure(ctx, w, fakePeers); err != nil {
 					return err
 				}
 				l.Logf("%s", s)
@@ -90,13 +90,13 @@ func validateTopology(world *topology.Topology) error {
 func regionUnderTest(world *topology.Topology) topology.Region { return world.Regions[0] }
 
 // planLoadSteps returns a warm-up step, followed by one load step for each round, rate and route.
-func planSteps(l *experiment.Lab) []*loadStep {
+func planLoadSteps(l *experiment.Lab) []*loadStep {
 	rates := l.FloatSlice("rates")
-	steps := []*loadStep{{Rate: rates[len(rates)-1], ViaRouter: true, Duration: min(5*time.Second, l.Duration("step"))}}
+	steps := []*loadStep{{WritesPerSecond: rates[len(rates)-1], ViaRouter: true, Duration: min(5*time.Second, l.Duration("step"))}}
 	for round := range l.Int("rounds") {
 		for _, rate := range rates {
 			for _, routed := range []bool{false, true} {
-				steps = append(steps, &loadStep{Rate: rate, ViaRouter: routed, Round: round + 1, Duration: l.Duration("step")})
+				steps = append(steps, &loadStep{WritesPerSecond: rate, ViaRouter: routed, Round: round + 1, Duration: l.Duration("step")})
 			}
 		}
 	}

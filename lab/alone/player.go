@@ -15,9 +15,9 @@ import (
 
 // fakePeer stands in for a peer region, by replaying a recording of that region's log.
 type fakePeer struct {
-	name         string
-	streamServer *stream.Server
-	reportNow    chan struct{} // signalled when the region under test is waiting for a status report from this peer
+	name           string
+	streamServer   *stream.Server
+	reportRequests chan struct{} // signalled when the region under test is waiting for a status report from this peer
 
 	mu             sync.Mutex
 	nextReport     region.Report // next status report to send; initially the real peer's last report
@@ -26,7 +26,7 @@ type fakePeer struct {
 
 // replayLog publishes the entries of the recorded log t at the pace at which they were committed. It returns each entry's
 // delay behind that schedule.
-func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
+func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (delays []time.Duration, err error) {
 	shift := time.Since(t.loadStartedAt)
 	for _, e := range t.entries {
 		if !poll.Sleep(ctx, time.Until(e.CommittedAt.Add(shift))) {
@@ -38,9 +38,9 @@ func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (late []time.Du
 		if err := p.streamServer.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting}}); err != nil {
 			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
-		late = append(late, time.Since(e.CommittedAt))
+		delays = append(delays, time.Since(e.CommittedAt))
 	}
-	return late, nil
+	return delays, nil
 }
 
 // restampAndAppend gives the recorded entry e current timestamps and dependencies, and appends it to the fake peer's
@@ -117,7 +117,7 @@ func (p *fakePeer) receiveReport(r region.Report) {
 
 func (p *fakePeer) requestReport() {
 	select {
-	case p.reportNow <- struct{}{}:
+	case p.reportRequests <- struct{}{}:
 	default:
 	}
 }
@@ -132,7 +132,7 @@ func (p *fakePeer) sendReports(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-p.reportNow:
+		case <-p.reportRequests:
 		case <-time.After(time.Second):
 		}
 	}

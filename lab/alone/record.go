@@ -26,7 +26,7 @@ func (s *loadStep) String() string {
 	if s.Round == 0 {
 		return "warmed up"
 	}
-	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms", s.Round, s.Rate, s.routeName(), s.readP99(), s.writeP99())
+	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms", s.Round, s.WritesPerSecond, s.routeName(), s.readP99(), s.writeP99())
 }
 
 func (s *loadStep) readP50() float64  { return 1000 * s.LoadReport.Reads.P50.Seconds() }
@@ -35,7 +35,7 @@ func (s *loadStep) writeP50() float64 { return 1000 * s.LoadReport.Writes.P50.Se
 func (s *loadStep) writeP99() float64 { return 1000 * s.LoadReport.Writes.P99.Seconds() }
 
 // buildRecord returns the experiment's results. fakePeerProblem is empty if the region saw the fake peers as healthy.
-func buildRecord(world *topology.Topology, steps []*loadStep, trouble string) *report.Record {
+func buildRecord(world *topology.Topology, steps []*loadStep, fakePeerProblem string) *report.Record {
 	name, cases := regionUnderTest(world).Name, groupByRateAndRoute(steps)
 	r := &report.Record{
 		Title: "A region with a machine of its own",
@@ -50,25 +50,25 @@ func buildRecord(world *topology.Topology, steps []*loadStep, trouble string) *r
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.SummariseBy(rounds, (*loadStep).readP99), trend.SummariseBy(rounds, (*loadStep).writeP99)
-		r.AssertionGroup(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].routeName())).InSummary().AssertTiming(
+		r.AssertionGroup(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].WritesPerSecond, rounds[0].routeName())).InSummary().AssertTiming(
 			reads.Median < maxReadP99Millis && writes.Median < maxWriteP99Millis,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", maxReadP99Millis, maxWriteP99Millis),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
 	}
-	assertLoadHandled(r, steps)
-	r.Assert(trouble == "", "the region accepts the players as its peers", "%s", cmp.Or(trouble, "they acknowledge a write with X-Ack: all, and no handles have moved"))
+	assertRegionKeptUp(r, steps)
+	r.Assert(fakePeerProblem == "", "the region accepts the players as its peers", "%s", cmp.Or(fakePeerProblem, "they acknowledge a write with X-Ack: all, and no handles have moved"))
 	return r
 }
 
 // assertRegionKeptUp asserts that the region processed the whole offered load on time.
-func assertLoadHandled(r *report.Record, steps []*loadStep) {
+func assertRegionKeptUp(r *report.Record, steps []*loadStep) {
 	var failed, all uint64
 	var late time.Duration
 	share, visible := 1.0, 0.0
 	for _, s := range steps {
 		r.AcknowledgedWrites += s.LoadReport.Writes.SuccessCount
 		failed, all = failed+s.LoadReport.Total.Count-s.LoadReport.Total.SuccessCount, all+s.LoadReport.Total.Count
-		share = min(share, (float64(s.LoadReport.Writes.SuccessCount)+float64(s.Playback.Events))/(s.Rate*s.Duration.Seconds()))
+		share = min(share, (float64(s.LoadReport.Writes.SuccessCount)+float64(s.Playback.Events))/(s.WritesPerSecond*s.Duration.Seconds()))
 		late, visible = max(late, s.Playback.DelayP99), max(visible, s.Metrics.VisibilityLagP99Seconds)
 	}
 	r.Assert(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
@@ -80,7 +80,9 @@ func assertLoadHandled(r *report.Record, steps []*loadStep) {
 // groupByRateAndRoute groups the steps that have the same rate and the same route (direct or through the router).
 func groupByRateAndRoute(steps []*loadStep) (cases [][]*loadStep) {
 	for _, s := range steps {
-		i := slices.IndexFunc(cases, func(c []*loadStep) bool { return c[0].Rate == s.Rate && c[0].ViaRouter == s.ViaRouter })
+		i := slices.IndexFunc(cases, func(c []*loadStep) bool {
+			return c[0].WritesPerSecond == s.WritesPerSecond && c[0].ViaRouter == s.ViaRouter
+		})
 		if i < 0 {
 			i, cases = len(cases), append(cases, nil)
 		}
@@ -112,7 +114,7 @@ func mediansTable(caption string, cases [][]*loadStep, columns ...tableColumn) r
 				cells = append(cells, fmt.Sprintf(c.format, figure.Median))
 			}
 		}
-		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].routeName(), cells)
+		t.Add(fmt.Sprintf("%.0f", rounds[0].WritesPerSecond), rounds[0].routeName(), cells)
 	}
 	return t
 }
@@ -136,7 +138,7 @@ func throughputTable(cases [][]*loadStep) report.Table {
 
 func cpuTable(region string, cases [][]*loadStep) report.Table {
 	var columns []tableColumn
-	for _, part := range append(processesOf(region), clientsProcessName, fakePeersProcessName, "toxiproxy", meter.StealTimeKey) {
+	for _, part := range append(processNamesOfRegion(region), clientsProcessName, fakePeersProcessName, "toxiproxy", meter.StealTimeKey) {
 		columns = append(columns, tableColumn{part, "%.2f", func(s *loadStep) float64 { return s.CPUByProcess[part].Seconds() / s.Elapsed.Seconds() }, false})
 	}
 	return mediansTable("Processors that each process keeps busy, without children that end within a step. Stolen: by other virtual machines of the host.", cases, columns...)

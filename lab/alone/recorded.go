@@ -44,7 +44,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*loadStep)
 			return err
 		}
 		if all := result.Report.Total; all.SuccessCount != all.Count {
-			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.SuccessCount, all.Count, s.Rate)
+			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.SuccessCount, all.Count, s.WritesPerSecond)
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
@@ -62,7 +62,7 @@ func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*loadStep)
 }
 
 // readLog returns the entries of a region's log that come after cursor, and advances cursor past them.
-func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
+func readLog(ctx context.Context, of topology.Region, cursor crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	link, err := dialStream(ctx, stream.PeerConfig{LocalRegion: "tape", PeerRegion: of.Name, Address: of.NATS})
@@ -74,13 +74,13 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 	if err != nil {
 		return nil, err
 	}
-	session, err := link.Open(ctx, state, read[state.Origin])
+	session, err := link.Open(ctx, state, cursor[state.Origin])
 	if err != nil {
 		return nil, err
 	}
 	defer session.Close()
-	for ; read[state.Origin] < state.LastSeq; read[state.Origin]++ {
-		e, err := nextEntry(session, read[state.Origin]+1)
+	for ; cursor[state.Origin] < state.LastSeq; cursor[state.Origin]++ {
+		e, err := nextEntry(session, cursor[state.Origin]+1)
 		if err != nil {
 			return nil, err
 		}

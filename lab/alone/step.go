@@ -18,10 +18,10 @@ import (
 
 // loadStep is one period of load at a fixed rate, with its measurements.
 type loadStep struct {
-	Rate      float64       `json:"rate"` // writes per second over all regions
-	ViaRouter bool          `json:"routed"`
-	Round     int           `json:"round"` // round 0 is the warm-up
-	Duration  time.Duration `json:"duration_ns"`
+	WritesPerSecond float64       `json:"rate"` // writes per second over all regions
+	ViaRouter       bool          `json:"routed"`
+	Round           int           `json:"round"` // round 0 is the warm-up
+	Duration        time.Duration `json:"duration_ns"`
 
 	LoadReport        *measure.Report          `json:"load"`
 	HadRaisedPriority bool                     `json:"priority"` // whether the region's processes and clients had raised scheduling priority
@@ -48,10 +48,10 @@ type regionMetrics struct {
 }
 
 // runLoadGenerator sends one region's share of the step's load to each address. All calls use the same keys.
-func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, seed uint64, reads int, addresses ...string) (*gen.Result, error) {
-	writes := s.Rate * float64(len(addresses)) / float64(len(w.Topology.Regions))
+func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, seed uint64, readPercent int, addresses ...string) (*gen.Result, error) {
+	writes := s.WritesPerSecond * float64(len(addresses)) / float64(len(w.Topology.Regions))
 	flags := []string{
-		"-rate", fmt.Sprint(writes * 100 / float64(100-reads)), "-reads", fmt.Sprint(reads),
+		"-rate", fmt.Sprint(writes * 100 / float64(100-readPercent)), "-reads", fmt.Sprint(readPercent),
 		"-duration", s.Duration.String(), "-seed", fmt.Sprint(seed), "-prefix", "alone-",
 	}
 	for _, address := range addresses {
@@ -61,16 +61,16 @@ func (s *loadStep) runLoadGenerator(ctx context.Context, w *experiment.World, se
 }
 
 // measure runs the step's load and records its metrics. It waits until the region has applied all replayed log entries.
-func (s *loadStep) measure(ctx context.Context, w *experiment.World, players []*fakePeer) error {
+func (s *loadStep) measure(ctx context.Context, w *experiment.World, fakePeers []*fakePeer) error {
 	region := w.Regions[regionUnderTest(w.Topology).Name]
 	before, err := meter.ScrapeMetrics(region)
 	if err != nil {
 		return err
 	}
-	if err := s.measureCPU(ctx, w, players); err != nil {
+	if err := s.measureCPU(ctx, w, fakePeers); err != nil {
 		return err
 	}
-	if err := awaitApplied(ctx, w, players); err != nil {
+	if err := awaitReplayApplied(ctx, w, fakePeers); err != nil {
 		return err
 	}
 	after, err := meter.ScrapeMetrics(region)
@@ -87,13 +87,13 @@ func visibilityLagHistogram(metrics scrape.Metrics) (h scrape.Histogram) {
 }
 
 // measureCPU runs the load and records the CPU time of all processes.
-func (s *loadStep) measureCPU(ctx context.Context, w *experiment.World, players []*fakePeer) error {
+func (s *loadStep) measureCPU(ctx context.Context, w *experiment.World, fakePeers []*fakePeer) error {
 	pids, err := w.Processes.Pids()
 	if err != nil {
 		return err
 	}
 	pids[fakePeersProcessName], s.HadRaisedPriority = os.Getpid(), true
-	for _, part := range processesOf(regionUnderTest(w.Topology).Name) {
+	for _, part := range processNamesOfRegion(regionUnderTest(w.Topology).Name) {
 		if pids[part] == 0 {
 			return fmt.Errorf("%s has ended", part)
 		}
@@ -102,7 +102,7 @@ func (s *loadStep) measureCPU(ctx context.Context, w *experiment.World, players 
 	var result *gen.Result
 	begun := time.Now()
 	s.CPUByProcess, err = meter.CPUByProcess(ctx, pids, func() (err error) {
-		result, err = s.replayAndSendLoad(ctx, w, players)
+		result, err = s.replayAndSendLoad(ctx, w, fakePeers)
 		return err
 	})
 	if err == nil {
@@ -111,8 +111,8 @@ func (s *loadStep) measureCPU(ctx context.Context, w *experiment.World, players 
 	return err
 }
 
-// processesOf lists the processes that a region's own machine would run.
-func processesOf(region string) []string {
+// processNamesOfRegion lists the processes that a region's own machine would run.
+func processNamesOfRegion(region string) []string {
 	return []string{"region-" + region, "postgres-" + region, "router-" + region}
 }
 
@@ -120,10 +120,10 @@ func processesOf(region string) []string {
 const fakePeersProcessName, clientsProcessName = "players", "clients"
 
 // replayAndSendLoad replays the recorded logs while the region's clients send their operations.
-func (s *loadStep) replayAndSendLoad(ctx context.Context, w *experiment.World, players []*fakePeer) (result *gen.Result, err error) {
+func (s *loadStep) replayAndSendLoad(ctx context.Context, w *experiment.World, fakePeers []*fakePeer) (result *gen.Result, err error) {
 	all, ctx := errgroup.WithContext(ctx)
-	late := make([][]time.Duration, len(players))
-	for i, p := range players {
+	late := make([][]time.Duration, len(fakePeers))
+	for i, p := range fakePeers {
 		s.Playback.Events += s.recordedPeerLogs[p.name].eventCount()
 		all.Go(func() (err error) {
 			late[i], err = p.replayLog(ctx, s.recordedPeerLogs[p.name])

@@ -30,7 +30,7 @@ func withFakePeers(ctx context.Context, w *experiment.World, do func(context.Con
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	all, ctx := errgroup.WithContext(ctx)
-	var players []*fakePeer
+	var fakePeers []*fakePeer
 	for _, peer := range w.Topology.Regions[1:] {
 		p, err := replacePeer(ctx, w, peer, filepath.Join(dir, peer.Name))
 		if err != nil {
@@ -38,7 +38,7 @@ func withFakePeers(ctx context.Context, w *experiment.World, do func(context.Con
 			return errors.Join(fmt.Errorf("replace %s by a player: %w", peer.Name, err), all.Wait())
 		}
 		defer p.streamServer.Close()
-		players = append(players, p)
+		fakePeers = append(fakePeers, p)
 		all.Go(func() error { return p.sendReports(ctx) })
 		all.Go(func() error { return p.followRegion(ctx, w.Topology) })
 	}
@@ -47,7 +47,7 @@ func withFakePeers(ctx context.Context, w *experiment.World, do func(context.Con
 		if err := finishPeerReplacement(ctx, w); err != nil {
 			return err
 		}
-		return do(ctx, players)
+		return do(ctx, fakePeers)
 	})
 	return all.Wait()
 }
@@ -87,7 +87,7 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Checksums = map[crdt.Origin]region.Checksum{}
-	return &fakePeer{name: peer.Name, streamServer: server, reportNow: make(chan struct{}, 1), nextReport: last}, nil
+	return &fakePeer{name: peer.Name, streamServer: server, reportRequests: make(chan struct{}, 1), nextReport: last}, nil
 }
 
 func awaitStatusReport(ctx context.Context, of topology.Region) (region.Report, error) {
@@ -139,13 +139,13 @@ func (p *fakePeer) followRegion(ctx context.Context, world *topology.Topology) e
 func diagnoseFakePeers(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
-	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.Add("alone", 1)
+	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.AddToCounter("alone", 1)
 	write.Ack, write.WaitSeconds = "all", 10
-	if _, err := request.Do(ctx, request.DirectClient(), base, write); err != nil {
+	if _, err := request.Do(ctx, request.NewClientWithoutProxy(), base, write); err != nil {
 		return "a write with X-Ack: all fails: " + err.Error()
 	}
 	var world region.WorldStatus
-	if err := request.GetJSON(ctx, request.DirectClient(), base, "/world", &world); err != nil {
+	if err := request.GetJSON(ctx, request.NewClientWithoutProxy(), base, "/world", &world); err != nil {
 		return err.Error()
 	}
 	if !world.AcceptsClaims {
@@ -159,10 +159,10 @@ func diagnoseFakePeers(ctx context.Context, w *experiment.World) string {
 	return ""
 }
 
-// awaitApplied waits until the region under test has applied all log entries that the fake peers have published.
-func awaitApplied(ctx context.Context, w *experiment.World, players []*fakePeer) error {
+// awaitReplayApplied waits until the region under test has applied all log entries that the fake peers have published.
+func awaitReplayApplied(ctx context.Context, w *experiment.World, fakePeers []*fakePeer) error {
 	played := crdt.Vector{}
-	for _, p := range players {
+	for _, p := range fakePeers {
 		r := p.currentReport()
 		played[r.Origin] = r.Head.Seq
 	}

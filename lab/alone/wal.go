@@ -8,9 +8,9 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// A WAL segment holds about writesPerSegment writes. The setting max_wal_size limits Postgres to about maxSegments
+// A WAL segment holds about writesPerWALSegment writes. The setting max_wal_size limits Postgres to about maxWALSegments
 // segments.
-const writesPerSegment, maxSegments = 10_000, 120
+const writesPerWALSegment, maxWALSegments = 10_000, 120
 
 // preallocateWAL creates WAL segments before the measurement. A new database would otherwise create them during
 // commits, which would then take 15 to 20 ms.
@@ -22,9 +22,9 @@ func preallocateWAL(ctx context.Context, w *experiment.World, steps []*loadStep)
 	defer db.Close()
 	writes := 0.0
 	for _, s := range steps {
-		writes += s.Rate * s.Duration.Seconds()
+		writes += s.WritesPerSecond * s.Duration.Seconds()
 	}
-	segments := min(maxSegments, 1+int(writes/writesPerSegment))
+	segments := min(maxWALSegments, 1+int(writes/writesPerWALSegment))
 	w.Logf("preparing %d segments of WAL", segments)
 	for _, statement := range slices.Concat(
 		[]string{"alter system set min_wal_size = '2GB'", "select pg_reload_conf()"},

@@ -90,7 +90,7 @@ func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 
 // runUnderLoad injects and heals the fault while sending loads. It calls duringOutage, if not nil, while the region is
 // down. The outage number i varies the loads' random seed.
-func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, meanwhile func() error, loads ...gen.Config) error {
+func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, duringOutage func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
@@ -99,8 +99,8 @@ func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recordin
 		if err := a.inject(ctx, w); err != nil {
 			return err
 		}
-		if meanwhile != nil {
-			if err := meanwhile(); err != nil {
+		if duringOutage != nil {
+			if err := duringOutage(); err != nil {
 				return err
 			}
 		}
@@ -146,17 +146,17 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 
 // longestResponseGap returns the longest time without a successful response, and the highest latency of a success. Only
 // operations for which match returns true count.
-func (a *Outage) longestResponseGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
+func (a *Outage) longestResponseGap(h *history.History, match func(*history.Record) bool) (gap, maxLatency time.Duration) {
 	begun, end := int64(a.LoadStart.Sub(h.StartedAt)), int64(a.LoadEnd.Sub(h.StartedAt))
 	responses := []int64{begun, end}
 	for i := range h.Records {
 		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.EndNanos && r.EndNanos < end && match(r) {
-			responses, waited = append(responses, r.EndNanos), max(waited, time.Duration(r.EndNanos-r.StartNanos))
+			responses, maxLatency = append(responses, r.EndNanos), max(maxLatency, time.Duration(r.EndNanos-r.StartNanos))
 		}
 	}
 	slices.Sort(responses)
 	for i := range responses[1:] {
-		silent = max(silent, time.Duration(responses[i+1]-responses[i]))
+		gap = max(gap, time.Duration(responses[i+1]-responses[i]))
 	}
-	return silent, waited
+	return gap, maxLatency
 }

@@ -14,8 +14,8 @@ import (
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
 // flawless is a check result that found nothing wrong.
-func flawless() *experiment.CheckResult {
-	j := &experiment.CheckResult{}
+func flawless() *experiment.HistoryCheckResult {
+	j := &experiment.HistoryCheckResult{}
 	for _, name := range []string{"counters", "tags", "registers", "handles"} {
 		j.Properties = append(j.Properties, audit.Property{Name: name, NumChecked: 10})
 	}

@@ -76,7 +76,7 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 	s.write()
 	s.WaitConverged(t)
 	for _, other := range []string{"us", "ap"} {
-		s.Cut(t, "eu", other, links.BothWays, links.Refuse)
+		s.CutLink(t, "eu", other, links.BothWays, links.Refuse)
 	}
 	s.write(gen.RegionEndpoints(s.Topology)[1])
 	s.Destroy(t, "eu")
@@ -97,7 +97,7 @@ func TestCheck_PermitsOnlyWritesLostWithTheDisks(t *testing.T) {
 		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.NumViolations(), len(report.LostWrites))
 	}
 	for _, g := range report.LostWrites {
-		if g.ServedBy != "eu" || g.Age < 0 || g.Age > 2*time.Second {
+		if g.ServedBy != "eu" || g.AgeAtLoss < 0 || g.AgeAtLoss > 2*time.Second {
 			t.Errorf("gone is %+v", g)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// survivorState records which log entries the surviving regions had stored when another region failed.
-type survivorState struct {
+// survivingLogEntries records which log entries the surviving regions had stored when another region failed.
+type survivingLogEntries struct {
 	storedVector crdt.Vector // element-wise maximum of the version vectors that the surviving regions had stored
 	lastEntries  []logEntry  // the newest entry that each surviving region had stored from each log of the failed region
 }
@@ -41,15 +41,15 @@ func (e EntryComparison) String() string {
 	return fmt.Sprintf("%d missing, %d of %d with another content", e.Missing, e.Changed, e.Compared)
 }
 
-func readSurvivorState(w *experiment.World, lost string) (s survivorState, err error) {
+func readSurvivingLogEntries(w *experiment.World, failedRegion string) (s survivingLogEntries, err error) {
 	s.storedVector = crdt.Vector{}
-	for _, name := range w.Topology.Peers(lost) {
+	for _, name := range w.Topology.Peers(failedRegion) {
 		stored, err := meter.StoredVector(w.Regions[name])
 		if err != nil {
 			return s, fmt.Errorf("ask %s: %w", name, err)
 		}
 		s.storedVector.Join(stored)
-		for log, seq := range meter.FilterByRegion(stored, lost) {
+		for log, seq := range meter.FilterByRegion(stored, failedRegion) {
 			payload, err := readEntry(w, name, log, seq)
 			if err != nil {
 				return s, err
@@ -64,7 +64,7 @@ func readSurvivorState(w *experiment.World, lost string) (s survivorState, err e
 
 // compareWithRegions checks that the given regions have applied all log entries that survived the outage. It also
 // compares the bytes of the saved entries with any copies that those regions retain.
-func (s survivorState) compareWithRegions(w *experiment.World, regions []string) (found EntryComparison, err error) {
+func (s survivingLogEntries) compareWithRegions(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
 		applied, err := w.AppliedVector(name)
 		if err != nil {
@@ -89,8 +89,8 @@ func (s survivorState) compareWithRegions(w *experiment.World, regions []string)
 
 // corruptedCopy returns a copy of the state with a nonexistent log entry and altered payloads. It is the input of a
 // self-test: compareWithRegions must detect both defects.
-func (s survivorState) corruptedCopy() survivorState {
-	p := survivorState{storedVector: crdt.Vector{{Region: "planted"}: 1}}
+func (s survivingLogEntries) corruptedCopy() survivingLogEntries {
+	p := survivingLogEntries{storedVector: crdt.Vector{{Region: "planted"}: 1}}
 	for _, e := range s.lastEntries {
 		p.lastEntries = append(p.lastEntries, logEntry{e.log, e.seq, append(slices.Clone(e.payload), 0)})
 	}

@@ -30,8 +30,8 @@ resurrected; or if the regions differ in the end. With -running the guard stays 
 
 For example: pangea exp failback, or pangea exp failback -short`
 
-// Failback returns the experiment that restarts a region after the other regions have changed its data.
-func Failback() experiment.Experiment {
+// FailbackExperiment returns the experiment that restarts a region after the other regions have changed its data.
+func FailbackExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "failback",
 		Usage: "bring a killed region back under load, and look what it shows and what is left",
@@ -60,7 +60,7 @@ func Failback() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(failbackRecord(findings, l.Float("rate")))
+			return l.SaveRecord(buildFailbackReport(findings, l.Float("rate")))
 		},
 	}
 }
@@ -68,14 +68,14 @@ func Failback() experiment.Experiment {
 // FailbackResult holds the measurements of one outage and recovery of the victim region.
 type FailbackResult struct {
 	Outage
-	ReadinessGuardOn   bool                    `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
-	EntriesBeforeKill  uint64                  `json:"taken_entries"` // log entries that the region had replicated before it was killed
-	WritesDuringOutage measure.LatencyRow      `json:"changes"`       // writes in the other regions during the outage
-	BacklogEntries     uint64                  `json:"lacked_entries"`
-	CatchUpTime        time.Duration           `json:"drained_ns"` // time from the region's restart until it had applied its backlog
-	BacklogOverTime    []trend.Point           `json:"missing"`    // remaining backlog in entries, by seconds since the restart
-	Reads              RecoveryReadStats       `json:"reads"`
-	HistoryCheck       *experiment.CheckResult `json:"told"`
+	ReadinessGuardOn   bool                           `json:"readiness"`     // whether the region was configured to refuse reads until it had caught up
+	EntriesBeforeKill  uint64                         `json:"taken_entries"` // log entries that the region had replicated before it was killed
+	WritesDuringOutage measure.LatencyRow             `json:"changes"`       // writes in the other regions during the outage
+	BacklogEntries     uint64                         `json:"lacked_entries"`
+	CatchUpTime        time.Duration                  `json:"drained_ns"` // time from the region's restart until it had applied its backlog
+	BacklogOverTime    []trend.Point                  `json:"missing"`    // remaining backlog in entries, by seconds since the restart
+	Reads              RecoveryReadStats              `json:"reads"`
+	HistoryCheck       *experiment.HistoryCheckResult `json:"told"`
 
 	catchUpTarget crdt.Vector // version vector that the peers had applied when the killed region restarted
 }
@@ -83,7 +83,7 @@ type FailbackResult struct {
 func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
 	f = &FailbackResult{ReadinessGuardOn: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victimRegion, FaultDelay: 3 * time.Second}}
 	load := w.NewLoadConfig("failback", workload.DefaultMix)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
 		n := 12 * w.Int("subjects")
 		if _, err := recording.SendLoad(ctx, overwriteLoadConfig(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victimRegion)); err != nil {
 			return err
@@ -102,11 +102,11 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 
 // overwriteLoadConfig returns a load of n writes, spread over the given duration and sent directly to regions. The flag
 // -subjects sets the number of keys.
-func overwriteLoadConfig(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
+func overwriteLoadConfig(w *experiment.World, seed uint64, n int, duration time.Duration, regions ...string) gen.Config {
 	load := w.NewLoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.KeysPerClass, load.Workload.ReadPercent = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.ZipfExponent = 1.01 // a low exponent spreads the writes over many keys
-	load.OpsPerSecond, load.Duration = max(1, float64(n)/within.Seconds()), within
+	load.OpsPerSecond, load.Duration = max(1, float64(n)/duration.Seconds()), duration
 	load.Targets = slices.DeleteFunc(gen.RegionEndpoints(w.Topology), func(r gen.Endpoint) bool { return !slices.Contains(regions, r.Name) })
 	return load
 }
@@ -149,15 +149,15 @@ const catchUpTimeout, pollInterval = 2 * time.Minute, 20 * time.Millisecond
 
 // trackCatchUp samples the restarted region's backlog until the region has caught up. appliedAtKill is its peers'
 // version vector at the time of the kill.
-func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, had crdt.Vector) error {
+func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, appliedAtKill crdt.Vector) error {
 	begun := time.Now()
-	f.BacklogEntries = had.Missing(f.catchUpTarget)
+	f.BacklogEntries = appliedAtKill.Missing(f.catchUpTarget)
 	err := experiment.PollUntil(ctx, catchUpTimeout, pollInterval, func() (bool, error) {
 		now, err := w.AppliedVector(victimRegion)
 		if err != nil {
 			return false, nil
 		}
-		now.Join(had) // a starting region reports an empty vector, which would overstate its backlog
+		now.Join(appliedAtKill) // a starting region reports an empty vector, which would overstate its backlog
 		missing := now.Missing(f.catchUpTarget)
 		f.CatchUpTime = time.Since(begun)
 		f.BacklogOverTime = append(f.BacklogOverTime, trend.Point{AtSeconds: f.CatchUpTime.Seconds(), Value: float64(missing)})
@@ -169,7 +169,7 @@ func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, 
 	return nil
 }
 
-func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
+func buildFailbackReport(findings []*FailbackResult, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region comes back",
 		Description: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
@@ -183,7 +183,7 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
 	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.ClassNames(workload.DefaultClasses())...)}
-	left := experiment.PropertiesTable("readiness guard")
+	left := experiment.NewConsistencyTable("readiness guard")
 	chart := report.Chart{Title: "Entries that " + victimRegion + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
 		guard := report.OnOff(f.ReadinessGuardOn)
@@ -196,10 +196,10 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 			row = append(row, f.Reads.StaleByClass[class])
 		}
 		stale.Add(row)
-		f.HistoryCheck.AddPropertyRows(&left, guard)
+		f.HistoryCheck.AddConsistencyRows(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").NumChecked)
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumCheckCounts("counters", "tags", "registers").NumChecked)
 		f.addAssertions(r.AssertionGroup("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
@@ -209,13 +209,13 @@ func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 func (f *FailbackResult) addAssertions(of report.AssertionGroup) {
 	of.Assert(f.EntriesBeforeKill > 0, "it had taken writes of the load when it was killed", "%d entries", f.EntriesBeforeKill)
 	if f.ReadinessGuardOn {
-		of.InSummary().Assert(f.Reads.matchGuardSetting(true), "a recovering region serves no stale read", "%s", f.Reads)
+		of.InSummary().Assert(f.Reads.consistentWithReadinessGuard(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.InSummary().AssertTiming(f.Reads.matchGuardSetting(false), "a recovering region serves some stale reads", "%s", f.Reads)
+		of.InSummary().AssertTiming(f.Reads.consistentWithReadinessGuard(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
 	of.InSummary().AssertTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
 	of.AssertTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
-	left := f.HistoryCheck.SumProperties("counters", "tags", "registers")
+	left := f.HistoryCheck.SumCheckCounts("counters", "tags", "registers")
 	of.InSummary().Assert(left.NumViolations == 0 && left.NumChecked > left.NumUnknownOutcome, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.NumViolations, left.NumChecked, left.NumUnknownOutcome)
 	of.Assert(f.HistoryCheck.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
 	of.AssertConverged(f.HistoryCheck.StateDifference)

@@ -31,7 +31,7 @@ func returns() []*FailbackResult {
 }
 
 func TestFailback_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, failbackRecord(returns(), 500))
+	reporttest.WantFailedClaims(t, buildFailbackReport(returns(), 500))
 	const on, off = "readiness guard on: ", "readiness guard off: "
 	const left = "nothing acknowledged is lost, doubled or resurrected, in any region"
 	for _, test := range []struct {
@@ -50,14 +50,14 @@ func TestFailback_Claims(t *testing.T) {
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
-		reporttest.WantFailedClaims(t, failbackRecord(found, 500), test.want...)
+		reporttest.WantFailedClaims(t, buildFailbackReport(found, 500), test.want...)
 	}
 }
 
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
-	nothing := &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}
-	reporttest.WantAllClaimsFailed(t, failbackRecord([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
+	nothing := &experiment.HistoryCheckResult{StateDifference: "?", SelfTestFailure: "?"}
+	reporttest.WantAllClaimsFailed(t, buildFailbackReport([]*FailbackResult{{ReadinessGuardOn: true, HistoryCheck: nothing}, {HistoryCheck: nothing}}, 500))
 }
 
 // Only what the region itself serves may be stale: less than was there when it was started, by
@@ -95,11 +95,11 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 // That no read is stale says nothing of a region that was not asked while it lacked some.
 func TestReads_ProveNothingOfARegionThatIsWhole(t *testing.T) {
 	whole := RecoveryReadStats{DuringCatchUp: ReadCounts{ServedElsewhere: 9, NoResponse: 9}, AfterCatchUp: ReadCounts{Served: 50}}
-	if whole.matchGuardSetting(true) || whole.matchGuardSetting(false) {
+	if whole.consistentWithReadinessGuard(true) || whole.consistentWithReadinessGuard(false) {
 		t.Errorf("%s: that proves something", whole)
 	}
 	whole.DuringCatchUp.Refused = 1
-	if !whole.matchGuardSetting(true) {
+	if !whole.consistentWithReadinessGuard(true) {
 		t.Errorf("%s: that proves nothing", whole)
 	}
 }

@@ -33,8 +33,8 @@ For the loss of a region with its disk, see "pangea exp loss".
 
 For example: pangea exp failover, or pangea exp failover -kills 3`
 
-// Failover returns the experiment that repeatedly kills a region under load.
-func Failover() experiment.Experiment {
+// FailoverExperiment returns the experiment that repeatedly kills a region under load.
+func FailoverExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "failover",
 		Usage: "kill eu under load, many times, and measure who is without a response for how long",
@@ -53,7 +53,7 @@ func Failover() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(failoverRecord(findings, l.Float("rate")))
+			return l.SaveRecord(buildFailoverReport(findings, l.Float("rate")))
 		},
 	}
 }
@@ -63,11 +63,11 @@ const victimRegion = "eu"
 
 // FailoverResult holds the results of all kills under one router policy.
 type FailoverResult struct {
-	RouterPolicy string                  `json:"policy"`
-	Rounds       []FailoverRound         `json:"rounds"`
-	Outcomes     map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
-	Writes       uint64                  `json:"writes"`   // number of successful writes
-	HistoryCheck *experiment.CheckResult `json:"told"`
+	RouterPolicy string                         `json:"policy"`
+	Rounds       []FailoverRound                `json:"rounds"`
+	Outcomes     map[measure.Outcome]int        `json:"outcomes"` // number of operations with each outcome
+	Writes       uint64                         `json:"writes"`   // number of successful writes
+	HistoryCheck *experiment.HistoryCheckResult `json:"told"`
 }
 
 // FailoverRound is the result of killing the region once. LongestResponseGap is the longest time in which clients near
@@ -80,12 +80,12 @@ type FailoverRound struct {
 func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
 	f = &FailoverResult{RouterPolicy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
 	load := w.NewLoadConfig("failover-"+f.RouterPolicy, workload.MixWithHandles)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), f.RouterPolicy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			f.Rounds[i].Outage = randomOutage(w.Seed(), i, "kill", victimRegion)
-			if err := awaitRoutedToVictim(ctx, w.Topology); err != nil {
+			if err := awaitRouterFailback(ctx, w.Topology); err != nil {
 				return err
 			}
 			if err := f.Rounds[i].runUnderLoad(ctx, w, recording, i, nil, load); err != nil {
@@ -121,7 +121,7 @@ const routerFailbackTimeout = 30 * time.Second
 
 // awaitRouterFailback waits until the nearest router uses the configured policy and sends traffic to victimRegion.
 // Killing a region without traffic would measure nothing.
-func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
+func awaitRouterFailback(ctx context.Context, t *topology.Topology) error {
 	r, err := t.Region(victimRegion)
 	if err != nil {
 		return err
@@ -141,7 +141,7 @@ func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
 	return nil
 }
 
-func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
+func buildFailoverReport(findings []*FailoverResult, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region is killed under load",
 		Description: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
@@ -154,7 +154,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		Caption: "Operations of all rounds.",
 		Header:  []string{"policy", "succeeded", "refused", "503, no effect", "unknown outcome"},
 	}
-	kept := experiment.PropertiesTable("policy")
+	kept := experiment.NewConsistencyTable("policy")
 	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
 		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.LongestResponseGap.Seconds() })
@@ -167,7 +167,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 		}
 		chart.Curves = append(chart.Curves, curve)
 		r.AcknowledgedWrites += f.Writes
-		f.HistoryCheck.AddPropertyRows(&kept, f.RouterPolicy)
+		f.HistoryCheck.AddConsistencyRows(&kept, f.RouterPolicy)
 		f.addAssertions(r.AssertionGroup(f.RouterPolicy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
@@ -177,7 +177,7 @@ func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 func (f *FailoverResult) addAssertions(of report.AssertionGroup, gaps trend.Summary) {
 	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.InSummary().AssertTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
-	c := f.HistoryCheck.SumProperties("counters")
+	c := f.HistoryCheck.SumCheckCounts("counters")
 	of.InSummary().ForDataClass(workload.Counter).Assert(c.NumViolations == 0 && c.NumChecked > c.NumUnknownOutcome, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.NumViolations, c.NumChecked, c.NumUnknownOutcome)
 	f.HistoryCheck.AssertNoViolations(of)

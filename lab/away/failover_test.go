@@ -18,7 +18,7 @@ func kills() *FailoverResult {
 }
 
 func TestFailover_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, failoverRecord([]*FailoverResult{kills()}, 500))
+	reporttest.WantFailedClaims(t, buildFailoverReport([]*FailoverResult{kills()}, 500))
 	const (
 		half        = "a killed region's clients are served again within 2 s (median)"
 		always      = "and within 5 s, always"
@@ -43,14 +43,14 @@ func TestFailover_Claims(t *testing.T) {
 	} {
 		f := kills()
 		test.spoil(f)
-		reporttest.WantFailedClaims(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+test.want)
+		reporttest.WantFailedClaims(t, buildFailoverReport([]*FailoverResult{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
 	f.HistoryCheck.Properties[0].NumViolations = 1
-	reporttest.WantFailedClaims(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+noViolation)
+	reporttest.WantFailedClaims(t, buildFailoverReport([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+noViolation)
 }
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllClaimsFailed(t, failoverRecord([]*FailoverResult{{RouterPolicy: "static", HistoryCheck: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllClaimsFailed(t, buildFailoverReport([]*FailoverResult{{RouterPolicy: "static", HistoryCheck: &experiment.HistoryCheckResult{StateDifference: "?", SelfTestFailure: "?"}}}, 500))
 }

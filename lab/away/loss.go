@@ -35,8 +35,8 @@ For example: pangea exp loss -rounds 20 -seed 1, or pangea exp loss -short`
 // disks.
 const faultKilled, faultDestroyed = "killed", "destroyed"
 
-// DataLoss returns the experiment that measures data loss when regions fail, with and without losing their disks.
-func DataLoss() experiment.Experiment {
+// DataLossExperiment returns the experiment that measures data loss when regions fail, with and without losing their disks.
+func DataLossExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "loss",
 		Usage: "kill and destroy regions under load, and check that nothing promised is missing",
@@ -55,7 +55,7 @@ func DataLoss() experiment.Experiment {
 			if err := validateLossFlags(l); err != nil {
 				return err
 			}
-			var findings []*LossResult
+			var findings []*DataLossResult
 			err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				for _, fault := range l.StringSlice("fault") {
 					f, err := measureLosses(ctx, w, fault)
@@ -71,7 +71,7 @@ func DataLoss() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(lossRecord(findings))
+			return l.SaveRecord(buildDataLossReport(findings))
 		},
 	}
 }
@@ -94,28 +94,28 @@ func validateLossFlags(l *experiment.Lab) error {
 	return nil
 }
 
-// LossResult holds the results of all rounds with one kind of fault.
-type LossResult struct {
-	Fault        string                        `json:"fault"`
-	Rounds       []LossRound                   `json:"rounds"`
-	AckedWrites  map[WriteKind]AckedWriteStats `json:"own_acks"` // writes that the failed regions acknowledged before their faults
-	HistoryCheck *experiment.CheckResult       `json:"told"`
+// DataLossResult holds the results of all rounds with one kind of fault.
+type DataLossResult struct {
+	Fault        string                         `json:"fault"`
+	Rounds       []DataLossRound                `json:"rounds"`
+	AckedWrites  map[WriteKind]AckedWriteStats  `json:"own_acks"` // writes that the failed regions acknowledged before their faults
+	HistoryCheck *experiment.HistoryCheckResult `json:"told"`
 
-	UncoveredCaseCount int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
+	CasesWithoutPeerAckedWrite int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
 }
 
-// LossRound holds the results of one outage in the loss experiment.
-type LossRound struct {
+// DataLossRound holds the results of one outage in the loss experiment.
+type DataLossRound struct {
 	Outage
-	ConvergenceTime    time.Duration   `json:"whole_ns"`   // time from healing until the load had ended and all regions were equal
-	StateDifference    string          `json:"difference"` // how the regions differ after the round; empty if they are equal
-	LogComparison      EntryComparison `json:"entries"`
-	SelfTestComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
-	AckedWrites        AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
+	ConvergenceTime        time.Duration   `json:"whole_ns"`   // time from healing until the load had ended and all regions were equal
+	StateDifference        string          `json:"difference"` // how the regions differ after the round; empty if they are equal
+	LogComparison          EntryComparison `json:"entries"`
+	CorruptedLogComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
+	AckedWrites            AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
 }
 
-func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *LossResult, err error) {
-	f = &LossResult{Fault: fault, Rounds: make([]LossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}}
+func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *DataLossResult, err error) {
+	f = &DataLossResult{Fault: fault, Rounds: make([]DataLossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}}
 	regions := w.Topology.RegionNames()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
@@ -125,7 +125,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		w.RegionsLosingDisks = nil
 	}
 	loads := dataLossLoadConfigs(w, fault)
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, loads[0], func(recording experiment.HistoryRecording) error {
+	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, loads[0], func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
@@ -142,7 +142,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		return nil
 	})
 	if err == nil {
-		f.countAcks(f.HistoryCheck.History, f.HistoryCheck.LostWrites)
+		f.countAckedAndLostWrites(f.HistoryCheck.History, f.HistoryCheck.LostWrites)
 	}
 	return f, err
 }
@@ -161,13 +161,13 @@ func dataLossLoadConfigs(w *experiment.World, fault string) []gen.Config {
 
 // run injects and heals the round's fault under load. It then checks that all regions have the log entries that the
 // surviving regions had stored during the outage.
-func (r *LossRound) run(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, loads []gen.Config) error {
+func (r *DataLossRound) run(ctx context.Context, w *experiment.World, recording experiment.HistoryRecording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
-	var had survivorState
+	var had survivingLogEntries
 	err := r.runUnderLoad(ctx, w, recording, i, func() (err error) {
-		if had, err = readSurvivorState(w, r.Region); err == nil { // test the comparison on corrupted entries now, while the peers still retain the failed region's whole log
-			r.SelfTestComparison, err = had.corruptedCopy().compareWithRegions(w, w.Topology.Peers(r.Region))
+		if had, err = readSurvivingLogEntries(w, r.Region); err == nil { // test the comparison on corrupted entries now, while the peers still retain the failed region's whole log
+			r.CorruptedLogComparison, err = had.corruptedCopy().compareWithRegions(w, w.Topology.Peers(r.Region))
 		}
 		return err
 	}, loads...)

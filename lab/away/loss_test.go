@@ -13,8 +13,8 @@ import (
 )
 
 // losses are an experiment of which every claim holds.
-func losses() *LossResult {
-	f := &LossResult{Fault: faultDestroyed, Rounds: []LossRound{{SelfTestComparison: EntryComparison{3, 2, 2}}}, HistoryCheck: flawless(), AckedWrites: map[WriteKind]AckedWriteStats{}}
+func losses() *DataLossResult {
+	f := &DataLossResult{Fault: faultDestroyed, Rounds: []DataLossRound{{CorruptedLogComparison: EntryComparison{3, 2, 2}}}, HistoryCheck: flawless(), AckedWrites: map[WriteKind]AckedWriteStats{}}
 	for _, k := range allWriteKinds() {
 		f.AckedWrites[k] = AckedWriteStats{Total: 2}
 	}
@@ -23,60 +23,60 @@ func losses() *LossResult {
 }
 
 func TestLoss_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, lossRecord([]*LossResult{losses()}))
+	reporttest.WantFailedClaims(t, buildDataLossReport([]*DataLossResult{losses()}))
 	const planted = "destroyed: what there is not is missed: a write of each class, and an increment"
 	const entries, madeUp = "destroyed: no entry is missing that a survivor had stored", "destroyed: an entry that there is not is missed, and so is another content of one"
 	for _, test := range []struct {
-		spoil func(*LossResult)
+		spoil func(*DataLossResult)
 		want  []string
 	}{
-		{func(f *LossResult) { f.HistoryCheck.Properties[1].NumViolations = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
-		{func(f *LossResult) { f.Rounds[0].LogComparison.Missing = 1 }, []string{entries}},
-		{func(f *LossResult) { f.Rounds[0].LogComparison.Changed = 1 }, []string{entries}},
-		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Missing = 0 }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].SelfTestComparison.Changed = 1 }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].SelfTestComparison = EntryComparison{Missing: 3} }, []string{madeUp}},
-		{func(f *LossResult) { f.Rounds[0].StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.HistoryCheck.StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *LossResult) { f.UncoveredCaseCount = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
-		{func(f *LossResult) { f.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{planted}},
-		{func(f *LossResult) {
+		{func(f *DataLossResult) { f.HistoryCheck.Properties[1].NumViolations = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *DataLossResult) { f.Rounds[0].LogComparison.Missing = 1 }, []string{entries}},
+		{func(f *DataLossResult) { f.Rounds[0].LogComparison.Changed = 1 }, []string{entries}},
+		{func(f *DataLossResult) { f.Rounds[0].CorruptedLogComparison.Missing = 0 }, []string{madeUp}},
+		{func(f *DataLossResult) { f.Rounds[0].CorruptedLogComparison.Changed = 1 }, []string{madeUp}},
+		{func(f *DataLossResult) { f.Rounds[0].CorruptedLogComparison = EntryComparison{Missing: 3} }, []string{madeUp}},
+		{func(f *DataLossResult) { f.Rounds[0].StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *DataLossResult) { f.HistoryCheck.StateDifference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *DataLossResult) { f.CasesWithoutPeerAckedWrite = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
+		{func(f *DataLossResult) { f.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{planted}},
+		{func(f *DataLossResult) {
 			f.AckedWrites[WriteKind{workload.Tags, ackLocal}] = AckedWriteStats{2, 1, time.Second}
 		}, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
 		test.spoil(f)
-		reporttest.WantFailedClaims(t, lossRecord([]*LossResult{f}), test.want...)
+		reporttest.WantFailedClaims(t, buildDataLossReport([]*DataLossResult{f}), test.want...)
 	}
 }
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllClaimsFailed(t, lossRecord([]*LossResult{{Fault: faultDestroyed, HistoryCheck: &experiment.CheckResult{SelfTestFailure: "?"}}}))
+	reporttest.WantAllClaimsFailed(t, buildDataLossReport([]*DataLossResult{{Fault: faultDestroyed, HistoryCheck: &experiment.HistoryCheckResult{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.
 func TestLosses_Count(t *testing.T) {
 	begun := time.Now()
 	at := func(seconds int) time.Time { return begun.Add(time.Duration(seconds) * time.Second) }
-	f := &LossResult{AckedWrites: map[WriteKind]AckedWriteStats{}, Rounds: []LossRound{
+	f := &DataLossResult{AckedWrites: map[WriteKind]AckedWriteStats{}, Rounds: []DataLossRound{
 		{Outage: Outage{Region: "eu", LoadStart: at(0), InjectedAt: at(5)}},
 		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
 	of := func(seconds int, by, ack string) history.Record {
 		return history.Record{EndNanos: int64(seconds) * 1e9, ServedBy: by, AckLevel: ack, Class: workload.Tags, Kind: workload.AddTag, Outcome: measure.OK}
 	}
-	f.countAcks(&history.History{
+	f.countAckedAndLostWrites(&history.History{
 		Header:  history.Header{StartedAt: begun, InitialLedgers: history.LedgersByRegion{"us": nil, "eu": nil}},
 		Records: []history.Record{of(1, "eu", ""), of(2, "eu", ackPeer), of(3, "us", ackPeer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", ackLocal)},
-	}, []audit.LostWrite{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
+	}, []audit.LostWrite{{Record: of(1, "eu", ""), AgeAtLoss: 4 * time.Second}})
 	if first, second := f.Rounds[0].AckedWrites, f.Rounds[1].AckedWrites; first != (AckedWriteStats{2, 1, 4 * time.Second}) || second != (AckedWriteStats{Total: 1}) {
 		t.Errorf("got %+v and %+v", first, second)
 	}
 	if alone, both := f.AckedWrites[WriteKind{workload.Tags, ackLocal}], f.AckedWrites[WriteKind{workload.Tags, ackPeer}]; alone != (AckedWriteStats{2, 1, 4 * time.Second}) || both != (AckedWriteStats{Total: 1}) {
 		t.Errorf("got %+v and %+v", alone, both)
 	}
-	if want := 2*2*5 - 2; f.UncoveredCaseCount != want {
-		t.Errorf("%d kinds were not there, want %d", f.UncoveredCaseCount, want)
+	if want := 2*2*5 - 2; f.CasesWithoutPeerAckedWrite != want {
+		t.Errorf("%d kinds were not there, want %d", f.CasesWithoutPeerAckedWrite, want)
 	}
 }

@@ -26,9 +26,9 @@ somebody waits for 1 s when a region is stopped, or if a history is not lineariz
 
 For example: pangea exp ownership, or pangea exp ownership -rounds 6`
 
-// OwnerFailover returns the experiment that measures how long handles (unique names) are unavailable when the region that
+// OwnerFailoverExperiment returns the experiment that measures how long handles (unique names) are unavailable when the region that
 // owns them fails.
-func OwnerFailover() experiment.Experiment {
+func OwnerFailoverExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "ownership",
 		Usage: "fail the regions that own handles, and measure the failover",
@@ -43,17 +43,17 @@ func OwnerFailover() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(ownershipRecord(found[0]))
+			return l.SaveRecord(buildOwnershipReport(found[0]))
 		},
 	}
 }
 
 // OwnershipResult holds the results of all rounds of the ownership experiment.
 type OwnershipResult struct {
-	Rounds       []OwnershipRound        `json:"rounds"`
-	HandleCount  int                     `json:"handles"`
-	Writes       uint64                  `json:"writes"` // number of successful claims and releases of handles (unique names)
-	HistoryCheck *experiment.CheckResult `json:"told"`
+	Rounds       []OwnershipRound               `json:"rounds"`
+	HandleCount  int                            `json:"handles"`
+	Writes       uint64                         `json:"writes"` // number of successful claims and releases of handles (unique names)
+	HistoryCheck *experiment.HistoryCheckResult `json:"told"`
 }
 
 // OwnershipRound is one outage of a region that owns handles (unique names), and its effect on clients in other
@@ -65,18 +65,18 @@ type OwnershipRound struct {
 }
 
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
-const ownerFaultDelay, ownerDowntime = time.Second, 6 * time.Second
+const delayBeforeOwnerFault, ownerDowntime = time.Second, 6 * time.Second
 
 func measureOwnerFailover(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
 	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.NewLoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
 	load.OpsPerSecond, load.Workload.ReleaseHandles = 150, true
-	f.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			home := w.Topology.RegionNames()[i%len(w.Topology.Regions)]
-			f.Rounds[i].Outage = Outage{Fault: faultNames()[i%len(faultNames())], Region: home, FaultDelay: ownerFaultDelay, Downtime: ownerDowntime}
+			f.Rounds[i].Outage = Outage{Fault: faultNames()[i%len(faultNames())], Region: home, FaultDelay: delayBeforeOwnerFault, Downtime: ownerDowntime}
 			w.RegionsLosingDisks[home] = w.RegionsLosingDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitHandleOwners(ctx, home); err != nil {
 				return err
@@ -117,7 +117,7 @@ func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Ha
 	f.HandleCount = len(asked)
 }
 
-func ownershipRecord(f *OwnershipResult) *report.Record {
+func buildOwnershipReport(f *OwnershipResult) *report.Record {
 	r := &report.Record{
 		Title: "Regions that own handles are taken away",
 		Description: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
@@ -143,14 +143,14 @@ func (f *OwnershipResult) addAssertions(of report.AssertionGroup) {
 	if _, waited := f.summarise("stop"); waited.Count > 0 {
 		of.AssertTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
-	handles := f.HistoryCheck.SumProperties("handles")
+	handles := f.HistoryCheck.SumCheckCounts("handles")
 	of.Assert(handles.NumChecked > handles.NumUnknownOutcome && handles.NumViolations == 0, "the history of every handle is linearizable, and none has two claimants",
 		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", handles.NumViolations, f.HandleCount, handles.NumChecked, handles.NumUnknownOutcome)
 	of.AssertConverged(f.HistoryCheck.StateDifference)
 }
 
 // summarise returns statistics, in seconds, of the rounds with the given fault. An empty fault selects all rounds.
-func (f *OwnershipResult) summarise(fault string) (silent, waited trend.Summary) {
+func (f *OwnershipResult) summarise(fault string) (responseGaps, maxLatencies trend.Summary) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o OwnershipRound) bool { return fault != "" && o.Fault != fault })
 	return trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.LongestResponseGap.Seconds() }), trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.MaxLatency.Seconds() })
 }

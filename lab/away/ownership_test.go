@@ -18,7 +18,7 @@ func owners() *OwnershipResult {
 }
 
 func TestOwnership_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, ownershipRecord(owners()))
+	reporttest.WantFailedClaims(t, buildOwnershipReport(owners()))
 	const linearizable = "the history of every handle is linearizable, and none has two claimants"
 	for _, test := range []struct {
 		want  string
@@ -38,11 +38,11 @@ func TestOwnership_Claims(t *testing.T) {
 	} {
 		f := owners()
 		test.spoil(f)
-		reporttest.WantFailedClaims(t, ownershipRecord(f), test.want)
+		reporttest.WantFailedClaims(t, buildOwnershipReport(f), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllClaimsFailed(t, ownershipRecord(&OwnershipResult{HistoryCheck: &experiment.CheckResult{StateDifference: "?"}}))
+	reporttest.WantAllClaimsFailed(t, buildOwnershipReport(&OwnershipResult{HistoryCheck: &experiment.HistoryCheckResult{StateDifference: "?"}}))
 }

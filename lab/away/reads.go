@@ -88,8 +88,8 @@ func (r RecoveryReadStats) staleCount() int { return r.DuringCatchUp.Stale + r.A
 // consistentWithReadinessGuard checks the effect of the guard that makes a region refuse reads until it has caught up.
 // With the guard on, reads must have arrived during the catch-up and none may be stale. With it off, some must be
 // stale.
-func (r RecoveryReadStats) matchGuardSetting(guard bool) bool {
-	if !guard {
+func (r RecoveryReadStats) consistentWithReadinessGuard(guardEnabled bool) bool {
+	if !guardEnabled {
 		return r.staleCount() > 0
 	}
 	return r.staleCount() == 0 && r.DuringCatchUp.Served+r.DuringCatchUp.Refused > 0 && r.DuringCatchUp.Served+r.AfterCatchUp.Served > 0

@@ -65,7 +65,7 @@ func (a AckedWriteStats) oldestLostMillis() float64 { return 1000 * a.OldestLost
 
 // countAckedAndLostWrites counts the writes that each failed region acknowledged and lost. It also counts gaps in test
 // coverage: every round should have a peer-acknowledged write for each region and data class.
-func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
+func (f *DataLossResult) countAckedAndLostWrites(h *history.History, lostWrites []audit.LostWrite) {
 	type kept struct {
 		round  int
 		class  workload.DataClass
@@ -77,20 +77,20 @@ func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 		if r.Kind == workload.Read || r.Kind == workload.RemoveTag || r.Outcome != measure.OK || r.Status == http.StatusConflict {
 			continue
 		}
-		round := f.addAcks(h, r, AckedWriteStats{Total: 1})
+		round := f.addToRoundStats(h, r, AckedWriteStats{Total: 1})
 		if writeKindOf(r).Ack == ackPeer {
 			all[kept{round, r.Class, r.ServedBy}] = true
 		}
 	}
-	for _, g := range gone {
-		f.addAcks(h, &g.Record, AckedWriteStats{Lost: 1, OldestLostAge: g.Age})
+	for _, g := range lostWrites {
+		f.addToRoundStats(h, &g.Record, AckedWriteStats{Lost: 1, OldestLostAge: g.AgeAtLoss})
 	}
-	f.UncoveredCaseCount = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
+	f.CasesWithoutPeerAckedWrite = len(f.Rounds)*len(h.InitialLedgers)*(len(workload.DefaultClasses())+1) - len(all)
 }
 
 // addToRoundStats counts the write r in the round in which it completed, and returns that round's index. A write is
 // counted only if the round's failed region acknowledged it before the fault.
-func (f *LossResult) addAcks(h *history.History, r *history.Record, a AckedWriteStats) (round int) {
+func (f *DataLossResult) addToRoundStats(h *history.History, r *history.Record, a AckedWriteStats) (round int) {
 	at := h.StartedAt.Add(time.Duration(r.EndNanos))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
 		round--
@@ -101,7 +101,7 @@ func (f *LossResult) addAcks(h *history.History, r *history.Record, a AckedWrite
 	return round
 }
 
-func lossRecord(findings []*LossResult) *report.Record {
+func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	r := &report.Record{
 		Title: "A region is lost, and comes back",
 		Description: "At random moments a random region is killed (its disk stays) or destroyed (database, log and all), under load by the routers and 100 writes/s to each region, half of them with X-Ack: local and half with X-Ack: peer. " +
@@ -116,7 +116,7 @@ func lossRecord(findings []*LossResult) *report.Record {
 		Header:  []string{"fault", "class", "X-Ack", "acknowledged", "gone", "age ms"},
 	}
 	rounds := report.Table{Header: []string{"fault", "round", "region", "at s", "away s", "serves after s", "whole after s", "gone", "age ms", "entries missing"}}
-	properties := experiment.PropertiesTable("fault")
+	properties := experiment.NewConsistencyTable("fault")
 	axis := report.Axis{Label: "round"}
 	back := report.Chart{Title: "From the start of the lost region until it serves, and until all hold the same", X: axis, Y: report.Axis{Label: "s"}}
 	gone := report.Chart{Title: "Age of the oldest acknowledged write that is gone", X: axis, Y: report.Axis{Label: "ms"}}
@@ -131,39 +131,39 @@ func lossRecord(findings []*LossResult) *report.Record {
 		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
 		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
 		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
-		f.HistoryCheck.AddPropertyRows(&properties, f.Fault)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumProperties("counters", "tags", "registers").NumChecked)
+		f.HistoryCheck.AddConsistencyRows(&properties, f.Fault)
+		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumCheckCounts("counters", "tags", "registers").NumChecked)
 		f.addAssertions(r.AssertionGroup(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}
 	return r
 }
 
-func recoverySeconds(r LossRound) float64    { return r.RecoveryTime.Seconds() }
-func convergenceSeconds(r LossRound) float64 { return r.ConvergenceTime.Seconds() }
-func lostWrites(r LossRound) float64         { return float64(r.AckedWrites.Lost) }
-func oldestLostMillis(r LossRound) float64   { return r.AckedWrites.oldestLostMillis() }
+func recoverySeconds(r DataLossRound) float64    { return r.RecoveryTime.Seconds() }
+func convergenceSeconds(r DataLossRound) float64 { return r.ConvergenceTime.Seconds() }
+func lostWrites(r DataLossRound) float64         { return float64(r.AckedWrites.Lost) }
+func oldestLostMillis(r DataLossRound) float64   { return r.AckedWrites.oldestLostMillis() }
 
-func (f *LossResult) curveOverRounds(what string, of func(LossRound) float64) report.Curve {
-	c := report.Curve{Name: f.Fault + what, ShowPoints: true}
+func (f *DataLossResult) curveOverRounds(label string, of func(DataLossRound) float64) report.Curve {
+	c := report.Curve{Name: f.Fault + label, ShowPoints: true}
 	for i, r := range f.Rounds {
 		c.Points = append(c.Points, report.XY{X: float64(i + 1), Y: of(r)})
 	}
 	return c
 }
 
-func (f *LossResult) addAssertions(of report.AssertionGroup) {
+func (f *DataLossResult) addAssertions(of report.AssertionGroup) {
 	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.StateDifference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.StateDifference); r.StateDifference == "" {
 			equal++
 		}
 	}
-	left := f.HistoryCheck.SumProperties("counters", "tags", "registers", "handles")
+	left := f.HistoryCheck.SumCheckCounts("counters", "tags", "registers", "handles")
 	of.InSummary().Assert(left.NumViolations == 0 && left.NumChecked > left.NumUnknownOutcome, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.NumViolations, left.NumChecked, left.NumUnknownOutcome)
 	f.assertEntriesSurvived(of)
 	of.Assert(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
-	of.Assert(f.UncoveredCaseCount == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.UncoveredCaseCount)
+	of.Assert(f.CasesWithoutPeerAckedWrite == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.CasesWithoutPeerAckedWrite)
 	of.Assert(f.HistoryCheck.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.HistoryCheck.SelfTestFailure, "true"))
 	if f.Fault == faultDestroyed {
 		var alone AckedWriteStats
@@ -179,10 +179,10 @@ func (f *LossResult) addAssertions(of report.AssertionGroup) {
 
 // assertEntriesSurvived asserts that all regions end up with the log entries that the surviving regions had stored during each
 // outage. It also asserts that the comparison detects deliberately corrupted entries.
-func (f *LossResult) assertEntriesSurvived(of report.AssertionGroup) {
+func (f *DataLossResult) assertEntriesSurvived(of report.AssertionGroup) {
 	var found, planted EntryComparison
 	for _, r := range f.Rounds {
-		found, planted = found.plus(r.LogComparison), planted.plus(r.SelfTestComparison)
+		found, planted = found.plus(r.LogComparison), planted.plus(r.CorruptedLogComparison)
 	}
 	n := len(f.Rounds)
 	of.Assert(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
@@ -194,12 +194,12 @@ func (f *LossResult) assertEntriesSurvived(of report.AssertionGroup) {
 const maxRPO = time.Second
 
 // assertRPO asserts that writes of kind k meet their recovery point objective (RPO).
-func (f *LossResult) assertRPO(of report.AssertionGroup, k WriteKind) {
+func (f *DataLossResult) assertRPO(of report.AssertionGroup, k WriteKind) {
 	a, text := f.AckedWrites[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == faultDestroyed && k.Ack == ackLocal {
 		of.AssertTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	wrong := f.HistoryCheck.SumProperties(audit.PropertyNameOf(k.Class)).NumViolations
+	wrong := f.HistoryCheck.SumCheckCounts(audit.PropertyNameOf(k.Class)).NumViolations
 	of.Assert(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }

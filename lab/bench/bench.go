@@ -69,7 +69,7 @@ func Command() *cli.Command {
 		Flags: []cli.Flag{
 			&cli.FloatFlag{Name: "rate", Value: 6000, Usage: "operations per second of all regions together, reads included", Validator: experiment.AtLeast(1.0)},
 			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: validateReadPercent},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinClassNames(workload.Classes()), Validator: validateMix},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.JoinClassNames(workload.Classes()), Validator: validateClassMix},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class", DefaultText: "10,000,000"},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each way is measured", Validator: experiment.AtLeast(1)},
@@ -88,7 +88,7 @@ func validateReadPercent(reads int) error {
 	return nil
 }
 
-func validateMix(text string) error {
+func validateClassMix(text string) error {
 	_, err := workload.ParseMix(text)
 	return err
 }
@@ -118,12 +118,12 @@ type Config struct {
 
 // Run holds the measurements of one load.
 type Run struct {
-	Round             int             `json:"round"`
-	Route             string          `json:"way"`
-	LoadReport        *measure.Report `json:"load"`
-	ResourceUsage     *meter.Report   `json:"cost"`
-	DrainTime         time.Duration   `json:"drain_ns"` // time from the last response until replication finished
-	GeneratorCPUPerOp time.Duration   `json:"gen_ns"`   // the load generator's CPU time per operation
+	Round                int             `json:"round"`
+	Route                string          `json:"way"`
+	LoadReport           *measure.Report `json:"load"`
+	ResourceUsage        *meter.Report   `json:"cost"`
+	ReplicationDrainTime time.Duration   `json:"drain_ns"` // time from the last response until replication finished
+	GeneratorCPUPerOp    time.Duration   `json:"gen_ns"`   // the load generator's CPU time per operation
 }
 
 // The values of Run.Route: directly to the regions, or through the routers.
@@ -205,41 +205,41 @@ func (r *Report) measureAllRounds(ctx context.Context, w *experiment.World) (err
 		return err
 	}
 	for round := 1; round <= r.Rounds; round++ {
-		for _, way := range []string{routeDirect, routeViaRouters} {
-			w.Logf("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, way, r.Rate, r.Duration)
-			one, err := r.measureOneRun(ctx, w, m, way, round)
+		for _, route := range []string{routeDirect, routeViaRouters} {
+			w.Logf("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, route, r.Rate, r.Duration)
+			one, err := r.measureOneRun(ctx, w, m, route, round)
 			if err != nil {
-				return fmt.Errorf("round %d, %s: %w", round, way, err)
+				return fmt.Errorf("round %d, %s: %w", round, route, err)
 			}
 			r.Runs = append(r.Runs, one)
 			w.Logf("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
-				one.LoadReport.Total.SuccessesPerSecond, report.Milliseconds(one.LoadReport.Writes.P99), report.Seconds(one.DrainTime))
+				one.LoadReport.Total.SuccessesPerSecond, report.Milliseconds(one.LoadReport.Writes.P99), report.Seconds(one.ReplicationDrainTime))
 		}
 	}
 	return nil
 }
 
-func (r *Report) measureOneRun(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int) (*Run, error) {
-	result, err := r.runGenerator(ctx, w, m, way, round, r.Duration)
+func (r *Report) measureOneRun(ctx context.Context, w *experiment.World, m *meter.Meter, route string, round int) (*Run, error) {
+	result, err := r.runGenerator(ctx, w, m, route, round, r.Duration)
 	if err != nil {
 		return nil, err
 	}
 	drain, err := w.AwaitReplication(ctx)
 	return &Run{
 		Round: round,
-		Route: way, LoadReport: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
+		Route: route, LoadReport: result.Report, ReplicationDrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
 		ResourceUsage: m.Report(result.StartedAt, result.StartedAt.Add(result.Elapsed)),
 	}, err
 }
 
 // runGenerator runs the load generator once. All rounds use the same keys, but a different random seed for the
 // operations.
-func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
+func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter.Meter, route string, round int, duration time.Duration) (*gen.Result, error) {
 	started := func(pid int, first bool) {
 		r.GeneratorHadPriority = first
 		m.WatchProcess("gen", pid)
 	}
 	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.ReadPercent), "-duration", duration.String(),
 		"-mix", r.ClassMix, "-keys", fmt.Sprint(r.KeysPerClass), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
-		fmt.Sprintf("-straight=%t", way == routeDirect))
+		fmt.Sprintf("-straight=%t", route == routeDirect))
 }

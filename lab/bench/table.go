@@ -36,7 +36,7 @@ func (r *Report) print(out io.Writer) {
 	for i, l := range cost.Links {
 		s.addLinkRows(i, l)
 	}
-	s.addCostRows(cost)
+	s.addResourceUsageRows(cost)
 	s.Print(out)
 	priority := "had to wait for the processor like all others, which its latencies include"
 	if r.GeneratorHadPriority {
@@ -52,11 +52,11 @@ The generator %s.
 }
 
 // formatCell formats the median and range of each value over the runs with the given route.
-func (s *tableBuilder) formatCell(way string, of []func(*Run) float64) string {
+func (s *tableBuilder) formatCell(route string, of []func(*Run) float64) string {
 	var parts []string
 	for _, figure := range of {
 		found := trend.SummariseBy(s.runs, func(run *Run) float64 {
-			if run.Route != way {
+			if run.Route != route {
 				return math.NaN()
 			}
 			return figure(run)
@@ -94,7 +94,7 @@ func (s *tableBuilder) addLoadRows() {
 	s.addRow("waited for a connection", "%", func(r *Run) float64 {
 		return 100 * float64(r.LoadReport.Pacing.OpsDelayedBySaturation) / float64(max(1, r.LoadReport.Total.Count))
 	})
-	s.addRow("all regions equal after", "s", func(r *Run) float64 { return r.DrainTime.Seconds() })
+	s.addRow("all regions equal after", "s", func(r *Run) float64 { return r.ReplicationDrainTime.Seconds() })
 	s.addRow("gen, CPU per operation", "µs", func(r *Run) float64 { return micros(r.GeneratorCPUPerOp) })
 	s.addHeading("latency, from when it was due")
 	for _, kind := range []struct {
@@ -126,18 +126,18 @@ func (s *tableBuilder) addLinkRows(i int, l meter.LinkStats) {
 		}
 		s.addRow(name, "ms", figure(func(s meter.Distribution) time.Duration { return s.P50 }), figure(func(s meter.Distribution) time.Duration { return s.P99 }))
 	}
-	way := func(l meter.LinkStats) meter.Distribution {
+	route := func(l meter.LinkStats) meter.Distribution {
 		return meter.Distribution{Count: 1, P50: l.OneWayDelay, P99: l.OneWayDelay}
 	}
-	above("message above one way, p50 / p99", func(l meter.LinkStats) (of, above meter.Distribution) { return l.MessageLatency, way(l) })
-	above("write visible above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.VisibilityLag, way(l) })
+	above("message above one way, p50 / p99", func(l meter.LinkStats) (of, above meter.Distribution) { return l.MessageLatency, route(l) })
+	above("write visible above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.VisibilityLag, route(l) })
 	above("write visible above the message", func(l meter.LinkStats) (of, above meter.Distribution) { return l.VisibilityLag, l.MessageLatency })
-	above("commit to commit above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.ApplyLag, way(l) })
+	above("commit to commit above one way", func(l meter.LinkStats) (of, above meter.Distribution) { return l.ApplyLag, route(l) })
 }
 
-// addCostRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
+// addResourceUsageRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
 // because every database stores every write.
-func (s *tableBuilder) addCostRows(cost *meter.Report) {
+func (s *tableBuilder) addResourceUsageRows(cost *meter.Report) {
 	perWrite := func(name, unit string, of func(*meter.Report) float64) {
 		s.addRow(name, unit, func(r *Run) float64 {
 			if r.ResourceUsage.Events() == 0 {

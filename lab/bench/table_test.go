@@ -14,7 +14,7 @@ import (
 func one(round int, way string) *Run {
 	ms := func(n int) time.Duration { return time.Duration(n*round) * time.Millisecond }
 	return &Run{
-		Route: way, DrainTime: time.Second, GeneratorCPUPerOp: 25 * time.Microsecond,
+		Route: way, ReplicationDrainTime: time.Second, GeneratorCPUPerOp: 25 * time.Microsecond,
 		LoadReport: &measure.Report{OfferedRate: 6000, Writes: measure.LatencyRow{P50: ms(2), P99: ms(10)}},
 		ResourceUsage: &meter.Report{
 			Elapsed:   time.Second,

@@ -107,7 +107,7 @@ func (f *catchUpResults) measure(ctx context.Context, w *experiment.World, round
 		if err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.ToRegion, r.catchUpSeconds(), r.overallRate(), r.transferRate())
+		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.ToRegion, r.catchUpSeconds(), r.eventRateSinceHeal(), r.eventRateSinceFirstProgress())
 		f.Rounds = append(f.Rounds, r)
 		f.Load.Seed++
 	}

@@ -86,12 +86,12 @@ func TestRun_RefusesAFigureOfTwoLinks(t *testing.T) {
 
 func TestRound_Speeds(t *testing.T) {
 	r := &roundResult{BacklogEvents: 1000, BacklogOverTime: []trend.Point{{AtSeconds: 0, Value: 1000}, {AtSeconds: 1, Value: 1000}, {AtSeconds: 2, Value: 1000}, {AtSeconds: 3, Value: 900}, {AtSeconds: 7, Value: 0}}}
-	if r.secondsBeforeProgress() != 2 || r.catchUpSeconds() != 7 || r.overallRate() != 1000./7 || r.transferRate() != 200 {
-		t.Errorf("idle %v, took %v, %v and %v events/s", r.secondsBeforeProgress(), r.catchUpSeconds(), r.overallRate(), r.transferRate())
+	if r.secondsBeforeProgress() != 2 || r.catchUpSeconds() != 7 || r.eventRateSinceHeal() != 1000./7 || r.eventRateSinceFirstProgress() != 200 {
+		t.Errorf("idle %v, took %v, %v and %v events/s", r.secondsBeforeProgress(), r.catchUpSeconds(), r.eventRateSinceHeal(), r.eventRateSinceFirstProgress())
 	}
 	r.BacklogOverTime = []trend.Point{{AtSeconds: 0, Value: 1000}, {AtSeconds: 0.5, Value: 0}}
-	if r.secondsBeforeProgress() != 0 || r.overallRate() != 2000 || r.transferRate() != 2000 {
-		t.Errorf("at once: idle %v, %v and %v events/s", r.secondsBeforeProgress(), r.overallRate(), r.transferRate())
+	if r.secondsBeforeProgress() != 0 || r.eventRateSinceHeal() != 2000 || r.eventRateSinceFirstProgress() != 2000 {
+		t.Errorf("at once: idle %v, %v and %v events/s", r.secondsBeforeProgress(), r.eventRateSinceHeal(), r.eventRateSinceFirstProgress())
 	}
 }
 

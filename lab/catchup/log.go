@@ -37,7 +37,7 @@ func (l *logMonitor) close() {
 }
 
 // appliedPositionIn returns how much of the monitored log region has applied, summed over all epochs of the log.
-func (l *logMonitor) positionIn(ctx context.Context, region string) (r logPosition, err error) {
+func (l *logMonitor) appliedPositionIn(ctx context.Context, region string) (r logPosition, err error) {
 	const reached = `SELECT coalesce(sum(applied), 0), coalesce(sum(writes), 0) FROM vector WHERE split_part(origin, '.', 1) = $1`
 	if err := l.databases[region].QueryRowContext(ctx, reached, l.origin).Scan(&r.entries, &r.events); err != nil {
 		return logPosition{}, fmt.Errorf("read how far the log of %s is in %s: %w", l.origin, region, err)

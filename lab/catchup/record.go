@@ -31,7 +31,7 @@ func (f *catchUpResults) buildRecord() *report.Record {
 	load.AssertNoFailures(r, failed)
 	load.AssertRateAchieved(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklogForRateCheck {
-		speed := trend.SummariseBy(f.Rounds, (*roundResult).overallRate)
+		speed := trend.SummariseBy(f.Rounds, (*roundResult).eventRateSinceHeal)
 		r.AssertTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
 	}
 	r.AssertionGroup("").AssertConverged(f.StateDifference)
@@ -61,8 +61,8 @@ func roundsTable(rounds []*roundResult) report.Table {
 		{"entries", "%.0f", func(r *roundResult) float64 { return float64(r.BacklogEntries) }},
 		{"nothing came for s", "%.2f", (*roundResult).secondsBeforeProgress},
 		{"all there after s", "%.2f", (*roundResult).catchUpSeconds},
-		{"events/s from the heal", "%.0f", (*roundResult).overallRate},
-		{"events/s once they came", "%.0f", (*roundResult).transferRate},
+		{"events/s from the heal", "%.0f", (*roundResult).eventRateSinceHeal},
+		{"events/s once they came", "%.0f", (*roundResult).eventRateSinceFirstProgress},
 	} {
 		t.Header = append(t.Header, column.name)
 		for i, r := range rounds {

@@ -45,17 +45,19 @@ func (r *roundResult) secondsBeforeProgress() (last float64) {
 	return last
 }
 
-// overallRate returns the events applied per second, measured from the moment the link was healed.
-func (r *roundResult) overallRate() float64 { return float64(r.BacklogEvents) / r.catchUpSeconds() }
+// eventRateSinceHeal returns the events applied per second, measured from the moment the link was healed.
+func (r *roundResult) eventRateSinceHeal() float64 {
+	return float64(r.BacklogEvents) / r.catchUpSeconds()
+}
 
-// transferRate returns the events applied per second, excluding the idle time before the first event arrived.
-func (r *roundResult) transferRate() float64 {
+// eventRateSinceFirstProgress returns the events applied per second, excluding the idle time before the first event arrived.
+func (r *roundResult) eventRateSinceFirstProgress() float64 {
 	return float64(r.BacklogEvents) / (r.catchUpSeconds() - r.secondsBeforeProgress())
 }
 
 // runRound cuts the link, builds up a backlog, heals the link, and measures the catch-up.
 func (f *catchUpResults) runRound(ctx context.Context, w *experiment.World, log *logMonitor) (*roundResult, error) {
-	had, err := log.positionIn(ctx, f.ToRegion)
+	had, err := log.appliedPositionIn(ctx, f.ToRegion)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +80,7 @@ func (f *catchUpResults) runRound(ctx context.Context, w *experiment.World, log 
 	if err != nil {
 		return nil, err
 	}
-	at, err := log.positionIn(ctx, f.ToRegion)
+	at, err := log.appliedPositionIn(ctx, f.ToRegion)
 	switch {
 	case err != nil:
 		return nil, err
@@ -97,13 +99,13 @@ func (f *catchUpResults) runRound(ctx context.Context, w *experiment.World, log 
 func (f *catchUpResults) awaitQuiescence(ctx context.Context, w *experiment.World, log *logMonitor) (head logPosition, err error) {
 	var since time.Time
 	err = experiment.PollUntil(ctx, waitTimeout, pollInterval, func() (bool, error) {
-		now, err := log.positionIn(ctx, f.FromRegion)
+		now, err := log.appliedPositionIn(ctx, f.FromRegion)
 		if err != nil || now != head {
 			head, since = now, time.Now()
 			return false, err
 		}
 		for _, name := range w.Topology.Peers(f.FromRegion) {
-			if at, err := log.positionIn(ctx, name); name != f.ToRegion && (err != nil || at != head) {
+			if at, err := log.appliedPositionIn(ctx, name); name != f.ToRegion && (err != nil || at != head) {
 				return false, err
 			}
 		}
@@ -124,7 +126,7 @@ func (f *catchUpResults) healAndTrackBacklog(ctx context.Context, network *links
 	}
 	limit := max(waitTimeout, f.Load.Duration)
 	err := experiment.PollUntil(ctx, limit, pollInterval, func() (bool, error) {
-		at, err := log.positionIn(ctx, f.ToRegion)
+		at, err := log.appliedPositionIn(ctx, f.ToRegion)
 		if err != nil {
 			return false, err
 		}

@@ -39,7 +39,7 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: validateLogAge},
 			&cli.FloatFlag{Name: "rate", Value: 100, Usage: "other operations per second on all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
-			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLogLoadDuration},
+			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLoadDuration},
 		},
 		ShortRunFlags:     map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
 		EstimatedDuration: 12 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
@@ -55,7 +55,7 @@ func validateLogAge(age time.Duration) error {
 }
 
 // validateLoadDuration rejects a load so long that log entries would outlive the default retention time.
-func validateLogLoadDuration(d time.Duration) error {
+func validateLoadDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
 	}
@@ -67,23 +67,23 @@ const partitionedRegion, killedRegion, restoredRegion = "ap", "us", "eu"
 
 // erasureResults holds the measurements of one run.
 type erasureResults struct {
-	Rounds                    []*erasureRound         `json:"rounds"`
-	UnerasedMarkersByLocation map[string]int          `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
-	ErasedDataFound           []string                `json:"left"`      // traces of erased people found by the final search
-	ExpectedRecordCount       int                     `json:"sought"`    // number of records that must survive because their owners were not erased
-	MissingRecords            []string                `json:"missing"`   // expected records and handles that were not found
-	ConflictsBeforeAndAfter   [2]int                  `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
-	HistoryCheck              *experiment.CheckResult `json:"told"`
-	LogUsage                  []*logUsage             `json:"logs"`
+	Rounds                         []*erasureRound                `json:"rounds"`
+	RetainedMarkerCountsByLocation map[string]int                 `json:"others"`    // markers (unique test strings) of people who were not erased, counted by storage location at the end
+	ErasedDataFound                []string                       `json:"left"`      // traces of erased people found by the final search
+	ExpectedRecordCount            int                            `json:"sought"`    // number of records that must survive because their owners were not erased
+	MissingRecords                 []string                       `json:"missing"`   // expected records and handles that were not found
+	ConflictsBeforeAndAfter        [2]int                         `json:"conflicts"` // stored write conflicts of people who were not erased, counted before and after the erasures
+	HistoryCheck                   *experiment.HistoryCheckResult `json:"told"`
+	LogUsage                       []*logDiskUsage                `json:"logs"`
 }
 
 // experimentRun is the state of one run of the experiment.
 type experimentRun struct {
 	*experiment.World
 	erasureResults
-	people                    *people.People
-	personsNotErased          []int
-	withoutFaults, withFaults *erasureRound
+	people                              *people.People
+	personsNotErased                    []int
+	roundWithoutFaults, roundWithFaults *erasureRound
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -100,12 +100,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Operation: load.Put, RowsPerRequest: 1, Connections: 256, Seed: l.Int("seed")}
-	if t.LogUsage, err = measureLogSizes(ctx, l, steady); err != nil {
+	steadyLoad := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Operation: load.Put, RowsPerRequest: 1, Connections: 256, Seed: l.Int("seed")}
+	if t.LogUsage, err = measureLogSizes(ctx, l, steadyLoad); err != nil {
 		return err
 	}
 	r := t.buildRecord()
-	addLogSizeResults(r, steady, t.LogUsage[0], t.LogUsage[1])
+	addLogSizeResults(r, steadyLoad, t.LogUsage[0], t.LogUsage[1])
 	return l.SaveRecord(r)
 }
 
@@ -117,7 +117,7 @@ func (t *experimentRun) run(ctx context.Context, l *experiment.Lab) error {
 		t.World, w.HasOtherWriters, w.RegionsLosingDisks[restoredRegion] = w, true, true
 		others := w.NewLoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.KeysPerClass, others.AckLevel = 1000, "peer"
-		t.HistoryCheck, err = w.RecordAndCheck(ctx, others, func(recording experiment.HistoryRecording) error {
+		t.HistoryCheck, err = w.RecordAndCheckHistory(ctx, others, func(recording experiment.HistoryRecording) error {
 			_, err := recording.SendLoadsDuring(ctx, t.measure, others)
 			return err
 		})
@@ -127,8 +127,8 @@ func (t *experimentRun) run(ctx context.Context, l *experiment.Lab) error {
 
 // newExperimentRun assigns every tenth person to one of the two rounds of erasure. All other people are retained.
 func newExperimentRun(l *experiment.Lab) *experimentRun {
-	t := &experimentRun{people: people.New(l.Seed()), withoutFaults: &erasureRound{Name: "without faults"}, withFaults: &erasureRound{Name: "under faults"}}
-	t.Rounds = []*erasureRound{t.withoutFaults, t.withFaults}
+	t := &experimentRun{people: people.New(l.Seed()), roundWithoutFaults: &erasureRound{Name: "without faults"}, roundWithFaults: &erasureRound{Name: "under faults"}}
+	t.Rounds = []*erasureRound{t.roundWithoutFaults, t.roundWithFaults}
 	for person := range l.Int("people") {
 		if r := t.Rounds[person/10%2]; person%10 == 0 {
 			r.persons = append(r.persons, person)

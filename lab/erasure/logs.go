@@ -16,13 +16,13 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// logUsage records the size of a world's logs during and after a steady load.
-type logUsage struct {
+// logDiskUsage records the size of a world's logs during and after a steady load.
+type logDiskUsage struct {
 	MaxLogAge time.Duration        `json:"log_age_ns"`
 	Responses load.ResponseStats   `json:"answers"`
 	Samples   []logSizeSample      `json:"samples"`
 	AfterLoad logSizeSample        `json:"loaded"` // sample taken once all regions had applied the load
-	AfterIdle *idleRetentionResult `json:"quiet"`  // log contents after an idle retention period; nil if not measured
+	AfterIdle *logsAfterIdleResult `json:"quiet"`  // log contents after an idle retention period; nil if not measured
 }
 
 // logSizeSample is the size of the logs at one time. Each value is the maximum over all regions.
@@ -35,7 +35,7 @@ type logSizeSample struct {
 }
 
 // logsAfterIdleResult records what data the logs still hold after a whole retention period without writes.
-type idleRetentionResult struct {
+type logsAfterIdleResult struct {
 	MarkerCountsBefore map[string]int `json:"before"` // markers (unique test strings) found in each storage location right after the writes
 	MarkerCountsAfter  map[string]int `json:"after"`  // markers found in each storage location once the log retention time has passed
 	FinalLogSize       logSizeSample  `json:"end"`
@@ -47,25 +47,25 @@ const sampleInterval = 2 * time.Second
 
 // measureLogSizes measures log sizes under the same load in two clusters. The first has the default log retention time
 // (log_age), and the second the shorter time from the flag -age.
-func measureLogSizes(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
-	long, short := *l.BaseTopology(), *l.BaseTopology()
-	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
-	return experiment.MeasureEachTopology(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
-		f, begun := &logUsage{MaxLogAge: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
-		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.MaxLogAge)
+func measureLogSizes(ctx context.Context, l *experiment.Lab, steadyLoad load.Load) ([]*logDiskUsage, error) {
+	longRetention, shortRetention := *l.BaseTopology(), *l.BaseTopology()
+	longRetention.Retention.LogAge, shortRetention.Retention.LogAge = 0, l.Duration("age")
+	return experiment.MeasureEachTopology(ctx, l, []*topology.Topology{&longRetention, &shortRetention}, func(ctx context.Context, w *experiment.World) (*logDiskUsage, error) {
+		f, begun := &logDiskUsage{MaxLogAge: w.Topology.Retention.LogAgeOrDefault()}, time.Now()
+		w.Logf("%s for %v, with a log_age of %v", steadyLoad.DescribeRate(), steadyLoad.Duration, f.MaxLogAge)
 		var failed error
 		end := experiment.RunEvery(sampleInterval, func() {
 			s, err := takeSample(ctx, w, begun)
 			f.Samples, failed = append(f.Samples, s), errors.Join(failed, err)
 		})
-		err := f.measure(ctx, w, steady, begun)
+		err := f.measure(ctx, w, steadyLoad, begun)
 		end()
 		return f, errors.Join(err, failed)
 	})
 }
 
-func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load.Load, begun time.Time) (err error) {
-	if f.Responses, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
+func (f *logDiskUsage) measure(ctx context.Context, w *experiment.World, steadyLoad load.Load, begun time.Time) (err error) {
+	if f.Responses, err = steadyLoad.Send(ctx, w.Topology.Regions...); err != nil {
 		return err
 	}
 	if _, err := w.AwaitReplication(ctx); err != nil {
@@ -74,13 +74,13 @@ func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load
 	if f.AfterLoad, err = takeSample(ctx, w, begun); err != nil || f.MaxLogAge != w.Duration("age") {
 		return err
 	}
-	f.AfterIdle = &idleRetentionResult{}
+	f.AfterIdle = &logsAfterIdleResult{}
 	return f.AfterIdle.measure(ctx, w, begun)
 }
 
 // measure writes one person's records and then stays idle for the log retention time (log_age). It searches all regions
 // for the person's data before and after the wait.
-func (q *idleRetentionResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
+func (q *logsAfterIdleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.LogAgeOrDefault(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.RegionNames()...), []int{0}); err != nil {
 		return err

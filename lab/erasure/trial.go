@@ -13,7 +13,7 @@ import (
 
 func (t *experimentRun) measure(ctx context.Context) error {
 	t.Logf("writing %d people", t.Int("people"))
-	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.RegionNames()...), slices.Concat(t.personsNotErased, t.withoutFaults.persons, t.withFaults.persons)); err != nil {
+	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.RegionNames()...), slices.Concat(t.personsNotErased, t.roundWithoutFaults.persons, t.roundWithFaults.persons)); err != nil {
 		return err
 	}
 	before, err := t.searchForMarkers(ctx)
@@ -28,13 +28,13 @@ func (t *experimentRun) measure(ctx context.Context) error {
 	if err := save.Do(ctx); err != nil {
 		return err
 	}
-	if err := t.erase(ctx, t.withoutFaults, t.eraseWithoutFaults); err != nil {
+	if err := t.erase(ctx, t.roundWithoutFaults, t.eraseWithoutFaults); err != nil {
 		return err
 	}
-	if err := t.erase(ctx, t.withFaults, t.eraseUnderFaults); err != nil {
+	if err := t.erase(ctx, t.roundWithFaults, t.eraseUnderFaults); err != nil {
 		return err
 	}
-	return t.finalSearch(ctx)
+	return t.searchForAllPersons(ctx)
 }
 
 // searchForMarkers waits for replication, and then searches all regions for the unique marker strings in the test persons' data.
@@ -65,7 +65,7 @@ type erasureRound struct {
 
 // erase calls requestErasures for the persons of round r, and searches for their data before and after. It first
 // rewrites their data, so that short-lived copies, such as log entries, exist too.
-func (t *experimentRun) erase(ctx context.Context, r *erasureRound, order func(context.Context, *erasureRound) error) error {
+func (t *experimentRun) erase(ctx context.Context, r *erasureRound, requestErasures func(context.Context, *erasureRound) error) error {
 	t.Logf("erasing %d people %s", len(r.persons), r.Name)
 	regions := clientsOf(t.World, t.Topology.RegionNames()...)
 	if err := t.people.WriteAll(ctx, regions, r.persons); err != nil {
@@ -77,7 +77,7 @@ func (t *experimentRun) erase(ctx context.Context, r *erasureRound, order func(c
 	}
 	r.MarkerCountsBefore, r.MarkerCountsAfter = countMarkers(map[string]int{}, before.ForPersons(r.persons)), map[string]int{}
 	r.MissingRecords, r.ExpectedRecordCount = t.people.MissingMarkers(before, people.InRecordTables, r.persons)
-	if err := order(ctx, r); err != nil {
+	if err := requestErasures(ctx, r); err != nil {
 		return fmt.Errorf("order the erasures %s: %w", r.Name, err)
 	}
 	err = people.AwaitErasures(ctx, regions, r.erasures, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
@@ -119,15 +119,15 @@ func (t *experimentRun) requestErasures(r *erasureRound, at ...string) error {
 	return ordering.Wait()
 }
 
-// finalSearch searches for all people once more, because restoring the backup could have resurrected people erased in
+// searchForAllPersons searches for all people once more, because restoring the backup could have resurrected people erased in
 // the first round.
-func (t *experimentRun) finalSearch(ctx context.Context) error {
+func (t *experimentRun) searchForAllPersons(ctx context.Context) error {
 	end, err := t.searchForMarkers(ctx)
 	if err != nil {
 		return err
 	}
-	t.ErasedDataFound = t.people.DescribeMarkers(end.ForPersons(slices.Concat(t.withoutFaults.persons, t.withFaults.persons)))
-	t.UnerasedMarkersByLocation, t.ConflictsBeforeAndAfter[1] = countMarkers(map[string]int{}, end.ForPersons(t.personsNotErased)), t.countConflictMarkers(end)
+	t.ErasedDataFound = t.people.DescribeMarkers(end.ForPersons(slices.Concat(t.roundWithoutFaults.persons, t.roundWithFaults.persons)))
+	t.RetainedMarkerCountsByLocation, t.ConflictsBeforeAndAfter[1] = countMarkers(map[string]int{}, end.ForPersons(t.personsNotErased)), t.countConflictMarkers(end)
 	for _, place := range []string{people.InRecordTables, people.InServedSnapshot} {
 		missing, sought := t.people.MissingMarkers(end, place, t.personsNotErased)
 		t.MissingRecords, t.ExpectedRecordCount = append(t.MissingRecords, missing...), t.ExpectedRecordCount+sought

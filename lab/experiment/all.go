@@ -47,7 +47,7 @@ func (t Suite) Commands() []*cli.Command {
 	for _, x := range t {
 		commands = append(commands, x.Command())
 	}
-	return append(commands, t.ledgerCommand())
+	return append(commands, t.summaryPageCommand())
 }
 
 // selectByName returns the named experiments, or all if names is empty. Experiments without an EstimatedDuration are
@@ -87,13 +87,13 @@ func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	var outcomes []experimentOutcome
 	for i, x := range due {
 		fmt.Fprintf(out, "\n%d of %d: %s, about %v; all that is left takes about %v\n\n", i+1, len(due), x.Name, due[i:i+1].estimatedDuration(c), due[i:].estimatedDuration(c))
-		outcomes = append(outcomes, x.runWithFlagsOf(ctx, c))
+		outcomes = append(outcomes, x.runWithParentFlags(ctx, c))
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
 	printOutcomes(out, outcomes)
-	if err := t.writeLedgerPage(outputDir(c), out); err != nil {
+	if err := t.writeSummaryPage(outputDir(c), out); err != nil {
 		return err
 	}
 	return failureSummary(outcomes)
@@ -111,36 +111,36 @@ func (t Suite) estimatedDuration(c *cli.Command) (sum time.Duration) {
 	return sum
 }
 
-const ledgerHelp = `Writes ledger.md beside the directory of records: of each data class the model, what it
+const summaryPageHelp = `Writes ledger.md beside the directory of records: of each data class the model, what it
 promises and gives up, what was measured of both, and why it was chosen; and what the
 experiments had to show. Every figure is that of a record. What has none is called not
 measured, with the command that measures it.
 
 For example: pangea exp ledger, or pangea exp ledger -results .pangea/results`
 
-func (t Suite) ledgerCommand() *cli.Command {
+func (t Suite) summaryPageCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "ledger",
 		Usage:       "write the consistency ledger from the records of the experiments",
-		Description: ledgerHelp,
+		Description: summaryPageHelp,
 		Flags:       []cli.Flag{&cli.StringFlag{Name: "results", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"}},
 		Action: local.WithStack(func(_ context.Context, c *cli.Command, _ *stack.Stack) error {
-			return t.writeLedgerPage(resolvePath(c, c.String("results")), c.Root().Writer)
+			return t.writeSummaryPage(resolvePath(c, c.String("results")), c.Root().Writer)
 		}),
 	}
 }
 
 // writeSummaryPage summarises the results in recordsDir as ledger.md in the parent directory.
-func (t Suite) writeLedgerPage(records string, out io.Writer) error {
+func (t Suite) writeSummaryPage(recordsDir string, out io.Writer) error {
 	wanted, err := t.selectByName(nil)
 	if err != nil {
 		return err
 	}
-	text, err := report.RenderLedgerPage(records, wanted.names())
+	text, err := report.RenderSummaryPage(recordsDir, wanted.names())
 	if err != nil {
 		return err
 	}
-	file := filepath.Join(filepath.Dir(records), "ledger.md")
+	file := filepath.Join(filepath.Dir(recordsDir), "ledger.md")
 	if err := os.WriteFile(file, text, 0o644); err != nil {
 		return fmt.Errorf("write the ledger: %w", err)
 	}

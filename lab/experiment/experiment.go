@@ -64,7 +64,7 @@ func (x Experiment) run(ctx context.Context, c *cli.Command, s *stack.Stack) err
 	if err != nil {
 		return err
 	}
-	if err := l.applyShortFlags(x.ShortRunFlags); err != nil {
+	if err := l.applyShortRunFlags(x.ShortRunFlags); err != nil {
 		return err
 	}
 	err = x.Run(ctx, l)

@@ -6,10 +6,10 @@ import (
 )
 
 // AtLeast returns a flag validator that rejects values below minimum.
-func AtLeast[T cmp.Ordered](least T) func(T) error {
+func AtLeast[T cmp.Ordered](minimum T) func(T) error {
 	return func(value T) error {
-		if !(value >= least) { // the negated comparison also rejects NaN
-			return fmt.Errorf("want at least %v", least)
+		if !(value >= minimum) { // the negated comparison also rejects NaN
+			return fmt.Errorf("want at least %v", minimum)
 		}
 		return nil
 	}

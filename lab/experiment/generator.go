@@ -17,23 +17,23 @@ const maxInFlight = "600"
 
 // RunGenerator runs the load generator against the experiment's cluster, and calls onStart once it has started. The
 // generator gets its own process so that its CPU time can be measured.
-func (w *World) RunGenerator(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
+func (w *World) RunGenerator(ctx context.Context, onStart func(pid int, priorityRaised bool), flags ...string) (*gen.Result, error) {
 	out, err := os.MkdirTemp("", "pangea-gen-")
 	if err != nil {
 		return nil, fmt.Errorf("make a folder for the load's result: %w", err)
 	}
 	defer os.RemoveAll(out)
-	cmd, err := w.ProgramCommand(ctx, "gen", append([]string{"run", "-in-flight", maxInFlight, "-topology", FreshTopologyPath, "-out", out}, flags...)...)
+	cmd, err := w.ProgramCommand(ctx, "gen", append([]string{"run", "-in-flight", maxInFlight, "-topology", TempClusterTopologyPath, "-out", out}, flags...)...)
 	if err != nil {
 		return nil, err
 	}
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
-	first, err := startWithPriority(cmd)
+	priorityRaised, err := startWithPriority(cmd)
 	if err != nil {
 		return nil, fmt.Errorf("start gen: %w", err)
 	}
-	started(cmd.Process.Pid, first)
+	onStart(cmd.Process.Pid, priorityRaised)
 	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Signal(os.Interrupt) })()
 	if err := cmd.Wait(); err != nil {
 		return nil, fmt.Errorf("gen: %w: %s", err, strings.TrimSpace(said.String()))

@@ -62,8 +62,8 @@ func (l *Lab) ProgramCommand(ctx context.Context, name string, args ...string) (
 	return l.stack.ProgramCommand(ctx, name, args...)
 }
 
-// applyShortFlags sets flags to the given values if -short is set. Flags that the user set explicitly are unchanged.
-func (l *Lab) applyShortFlags(values map[string]string) error {
+// applyShortRunFlags sets flags to the given values if -short is set. Flags that the user set explicitly are unchanged.
+func (l *Lab) applyShortRunFlags(values map[string]string) error {
 	for name, value := range values {
 		if l.Bool("short") && !l.IsSet(name) {
 			if err := l.Set(name, value); err != nil {
@@ -116,7 +116,7 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 		}
 	}
 	l.Logf("recorded in %s", filepath.Join(outputDir(l.Command), r.Name+".md"))
-	if l.Bool("running") && r.CorrectnessHeld() && r.Err() != nil {
+	if l.Bool("running") && r.PassedIgnoringTiming() && r.Err() != nil {
 		l.Logf("%d claims of speed do not hold: with -running they do not count", len(r.FailedAssertions()))
 		return nil
 	}

@@ -10,20 +10,20 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// FreshTopologyPath is the path of the topology.yaml of an experiment's temporary cluster. It is relative to the working
+// TempClusterTopologyPath is the path of the topology.yaml of an experiment's temporary cluster. It is relative to the working
 // directory of the commands that Lab.ProgramCommand returns.
-const FreshTopologyPath = ".pangea/bench/topology.yaml"
+const TempClusterTopologyPath = ".pangea/bench/topology.yaml"
 
-// freshStackDir returns the root directory of the temporary cluster that an experiment starts.
-func (l *Lab) freshStackDir() string { return resolvePath(l.Command, ".pangea/bench") }
+// tempClusterDir returns the root directory of the temporary cluster that an experiment starts.
+func (l *Lab) tempClusterDir() string { return resolvePath(l.Command, ".pangea/bench") }
 
 // ChangeTopology calls change to edit the topology.yaml of the experiment's temporary cluster, and applies the edit. It
 // returns when added regions are serving and removed regions have stopped.
 func (w *World) ChangeTopology(ctx context.Context, change func(root string) error) error {
-	if err := change(w.freshStackDir()); err != nil {
+	if err := change(w.tempClusterDir()); err != nil {
 		return err
 	}
-	now, err := stack.Open(w.freshStackDir())
+	now, err := stack.Open(w.tempClusterDir())
 	if err != nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func (w *World) ChangeTopology(ctx context.Context, change func(root string) err
 // deleteStack stops a temporary cluster and deletes its data. It rereads the topology first, because regions may have been
 // added or removed.
 func (l *Lab) deleteStack(ctx context.Context, fresh *stack.Stack) error {
-	now, err := stack.Open(l.freshStackDir())
+	now, err := stack.Open(l.tempClusterDir())
 	if err != nil {
 		return errors.Join(err, fresh.Clean(ctx, func(string, string) {}))
 	}
@@ -75,4 +75,4 @@ func (w *World) disconnect() {
 
 // StateDir returns the directory that holds the NATS stream files and process logs of the experiment's temporary
 // cluster.
-func (w *World) StateDir() string { return filepath.Join(w.freshStackDir(), ".pangea") }
+func (w *World) StateDir() string { return filepath.Join(w.tempClusterDir(), ".pangea") }

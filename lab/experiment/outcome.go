@@ -23,13 +23,13 @@ type experimentOutcome struct {
 	err     error          // always set if record is nil
 }
 
-// runWithFlagsOf runs the experiment's command with the flags that the user passed to `exp all`.
-func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) experimentOutcome {
-	command := &cli.Command{Writer: all.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
+// runWithParentFlags runs the experiment's command with the flags that the user passed to `exp all`.
+func (x Experiment) runWithParentFlags(ctx context.Context, parent *cli.Command) experimentOutcome {
+	command := &cli.Command{Writer: parent.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
 	begun := time.Now()
-	o := experimentOutcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", all.String("root"), x.Name}, explicitFlags(all, "only")...))}
+	o := experimentOutcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", parent.String("root"), x.Name}, explicitFlags(parent, "only")...))}
 	o.elapsed = time.Since(begun)
-	r, err := report.Read(filepath.Join(outputDir(all), x.Name+".json"))
+	r, err := report.Read(filepath.Join(outputDir(parent), x.Name+".json"))
 	switch {
 	case err == nil && r.Started.After(begun):
 		o.record = r

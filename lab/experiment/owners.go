@@ -15,11 +15,11 @@ const ownershipTimeout = 2 * time.Minute
 
 // AwaitHandleOwners waits until each of homeRegions again owns its configured share of the handles (unique names).
 // Ownership may have failed over to another region during a fault.
-func (w *World) AwaitHandleOwners(ctx context.Context, homes ...string) error {
+func (w *World) AwaitHandleOwners(ctx context.Context, homeRegions ...string) error {
 	var reason error
 	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
 		last := reason
-		if reason = w.checkHandleOwners(homes); reason != nil && (last == nil || last.Error() != reason.Error()) {
+		if reason = w.checkHandleOwners(homeRegions); reason != nil && (last == nil || last.Error() != reason.Error()) {
 			w.Logf("waiting: %v", reason)
 		}
 		return reason == nil, nil
@@ -32,7 +32,7 @@ func (w *World) AwaitHandleOwners(ctx context.Context, homes ...string) error {
 
 // checkHandleOwners returns an error if a region refuses writes to handles (unique names), or if ownership has not
 // failed back to all homeRegions.
-func (w *World) checkHandleOwners(homes []string) error {
+func (w *World) checkHandleOwners(homeRegions []string) error {
 	for _, name := range w.Topology.RegionNames() {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {
@@ -42,7 +42,7 @@ func (w *World) checkHandleOwners(homes []string) error {
 			return fmt.Errorf("%s is not the leader for any handle: %s", name, world.RejectionReason)
 		}
 		for _, h := range world.Homes {
-			if h.Owner != h.Home && slices.Contains(homes, h.Home) {
+			if h.Owner != h.Home && slices.Contains(homeRegions, h.Home) {
 				return fmt.Errorf("%s owns the handles of %s", h.Owner, h.Home)
 			}
 		}

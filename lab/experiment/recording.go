@@ -23,24 +23,24 @@ type HistoryRecording struct{ *gen.Recording }
 
 // NewLoadConfig returns the standard workload, which is sent to all routers at the rate from the flag -rate. keyPrefix
 // must be unique among the workloads on this cluster.
-func (w *World) NewLoadConfig(name, mix string) gen.Config {
+func (w *World) NewLoadConfig(keyPrefix, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
 		panic(err) // callers pass a constant mix
 	}
 	return gen.Config{
-		Workload:     workload.Config{Seed: w.Seed(), KeysPerClass: 10_000_000, ZipfExponent: 1.1, Mix: shares, ReadPercent: 20, KeyPrefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
+		Workload:     workload.Config{Seed: w.Seed(), KeysPerClass: 10_000_000, ZipfExponent: 1.1, Mix: shares, ReadPercent: 20, KeyPrefix: fmt.Sprintf("%s-%d-", keyPrefix, w.Seed())},
 		OpsPerSecond: w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
 		Targets: gen.RouterEndpoints(w.Topology), Regions: gen.RegionEndpoints(w.Topology),
 	}
 }
 
-// RecordAndCheck records the client history of the workloads that the callback do sends, and checks it against the
+// RecordAndCheckHistory records the client history of the workloads that the callback do sends, and checks it against the
 // final state of the regions. The history's directory is preserved if the check fails.
 //
 // All workloads must use the key prefix of the argument load. No other client may write meanwhile, unless
 // HasOtherWriters is set.
-func (w *World) RecordAndCheck(ctx context.Context, load gen.Config, do func(HistoryRecording) error) (j *CheckResult, err error) {
+func (w *World) RecordAndCheckHistory(ctx context.Context, load gen.Config, do func(HistoryRecording) error) (j *HistoryCheckResult, err error) {
 	dir := w.HistoryDir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "pangea-"+w.Name+"-"); err != nil {
@@ -92,8 +92,8 @@ func (r HistoryRecording) SendLoadsDuring(ctx context.Context, do func(context.C
 	return results, errors.Join(sending.Wait(), err)
 }
 
-// CheckResult is the result of checking a history against the final state of the regions.
-type CheckResult struct {
+// HistoryCheckResult is the result of checking a history against the final state of the regions.
+type HistoryCheckResult struct {
 	audit.Report
 	StateDifference string           `json:"difference"` // how the regions' final states differ; if not empty, the history was not checked
 	SelfTestFailure string           `json:"unfound"`    // deliberately injected violations that the checker missed
@@ -102,12 +102,12 @@ type CheckResult struct {
 }
 
 // checkHistory waits for the regions to converge, and checks the history in dir against their state.
-func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, error) {
+func (w *World) checkHistory(ctx context.Context, dir string) (*HistoryCheckResult, error) {
 	h, err := history.Read(dir)
 	if err != nil {
 		return nil, err
 	}
-	j := &CheckResult{History: h, StateDifference: w.StateDifference(ctx)}
+	j := &HistoryCheckResult{History: h, StateDifference: w.StateDifference(ctx)}
 	if j.StateDifference != "" {
 		j.SelfTestFailure = "not tried"
 		return j, ctx.Err()
@@ -138,9 +138,9 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*CheckResult, err
 	return j, ctx.Err()
 }
 
-// SumProperties adds up the numbers of checks, unknown outcomes and violations of the named consistency properties. An
+// SumCheckCounts adds up the numbers of checks, unknown outcomes and violations of the named consistency properties. An
 // inconclusive check counts as a violation.
-func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
+func (j *HistoryCheckResult) SumCheckCounts(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
 			if p.Name == name {
@@ -153,7 +153,7 @@ func (j *CheckResult) SumProperties(names ...string) (sum audit.Property) {
 }
 
 // AssertNoViolations asserts that every consistency property was checked conclusively and none was violated.
-func (j *CheckResult) AssertNoViolations(of report.AssertionGroup) {
+func (j *HistoryCheckResult) AssertNoViolations(of report.AssertionGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.NumChecked == 0 || len(p.InconclusiveChecks) > 0 {
@@ -171,15 +171,15 @@ func (j *CheckResult) AssertNoViolations(of report.AssertionGroup) {
 }
 
 // NewConsistencyTable returns an empty table for the results of consistency checks.
-func PropertiesTable(column string) report.Table {
+func NewConsistencyTable(firstHeading string) report.Table {
 	return report.Table{
 		Caption: "The history of all operations, checked against the final state of the regions. Clients send no version vector, so session guarantees are checked per responding region.",
-		Header:  []string{column, "property", "promise", "checked", "unknown outcome", "inconclusive", "violated"},
+		Header:  []string{firstHeading, "property", "promise", "checked", "unknown outcome", "inconclusive", "violated"},
 	}
 }
 
-// AddPropertyRows adds a row for each checked consistency property to the table t, which must come from PropertiesTable.
-func (j *CheckResult) AddPropertyRows(t *report.Table, of any) {
+// AddConsistencyRows adds a row for each checked consistency property to the table t, which must come from NewConsistencyTable.
+func (j *HistoryCheckResult) AddConsistencyRows(t *report.Table, of any) {
 	for _, p := range j.Properties {
 		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.NumChecked, p.CountUnit), p.NumUnknownOutcome, len(p.InconclusiveChecks), p.NumViolations)
 	}

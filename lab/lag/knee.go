@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// rampTrials holds the trials of one pass through all write rates, from the lowest to the highest.
-type rampTrials []*load.Trial
+// trialsAtRisingRates holds the trials of one pass through all write rates, from the lowest to the highest.
+type trialsAtRisingRates []*load.Trial
 
 // maxLagGrowthFactor is the factor by which the median visibility lag may exceed its value at the lowest write rate. Beyond
 // that, the link counts as falling behind.
@@ -16,7 +16,7 @@ const maxLagGrowthFactor = 2
 
 // maxRateBeforeLag returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
 // is 0 if the lag grew at the first step.
-func (r rampTrials) maxRateBeforeLag(link string) (rate float64, grew bool) {
+func (r trialsAtRisingRates) maxRateBeforeLag(link string) (rate float64, grew bool) {
 	for _, step := range r {
 		if r.lagGrew(step, link) {
 			return rate, true
@@ -28,14 +28,14 @@ func (r rampTrials) maxRateBeforeLag(link string) (rate float64, grew bool) {
 
 // lagGrew reports whether the link's replication lag grew during the given trial. A rise must be large as well as
 // statistically significant, because among many trials some appear significant by chance.
-func (r rampTrials) lagGrew(step *load.Trial, link string) bool {
+func (r trialsAtRisingRates) lagGrew(step *load.Trial, link string) bool {
 	base, ok := findLink(r[0], link)
 	l, known := findLink(step, link)
 	if !ok || !known || l.VisibilityLag.Count == 0 {
 		return true // without data, assume that the lag grew
 	}
 	return !step.DrainedInTime() ||
-		!l.Lag.Regression.Flat() && l.Lag.Regression.Rise() > max(base.Lag.Summary.Median, l.OneWayDelay.Seconds()) ||
+		!l.Lag.Regression.Flat() && l.Lag.Regression.TotalIncrease() > max(base.Lag.Summary.Median, l.OneWayDelay.Seconds()) ||
 		l.VisibilityLag.P50 > maxLagGrowthFactor*max(base.VisibilityLag.P50, l.OneWayDelay)
 }
 
@@ -49,18 +49,18 @@ func findLink(step *load.Trial, link string) (load.LinkStats, bool) {
 
 // maxRateSustainedByAllLinks returns the highest write rate that all links sustained in all rounds without growing lag.
 // It also reports whether lag grew at any rate.
-func lowestKneeRate(rounds []rampTrials) (rate float64, any bool) {
+func maxRateSustainedByAllLinks(rounds []trialsAtRisingRates) (rate float64, lagGrew bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {
 		for _, l := range steps[0].Links {
 			knee, grew := steps.maxRateBeforeLag(l.Name)
-			if grew && !any {
-				rate, any = knee, true
+			if grew && !lagGrew {
+				rate, lagGrew = knee, true
 			}
-			if grew == any {
+			if grew == lagGrew {
 				rate = min(rate, knee)
 			}
 		}
 	}
-	return rate, any
+	return rate, lagGrew
 }

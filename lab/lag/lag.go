@@ -62,12 +62,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	var rounds []rampTrials
+	var rounds []trialsAtRisingRates
 	var difference string
 	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		for i := range l.Int("rounds") {
 			l.Logf("round %d of %d", i+1, l.Int("rounds"))
-			climbed, err := runRamp(ctx, w, asked)
+			climbed, err := runIncreasingRates(ctx, w, asked)
 			if err != nil {
 				return fmt.Errorf("round %d: %w", i+1, err)
 			}
@@ -85,13 +85,13 @@ func run(ctx context.Context, l *experiment.Lab) error {
 // unlimitedRate is the Load.Rate that means "as fast as possible". The last step of each round uses it.
 const unlimitedRate = 0
 
-// runRamp runs one trial at each configured write rate, followed by a trial without a rate limit. It skips the
+// runIncreasingRates runs one trial at each configured write rate, followed by a trial without a rate limit. It skips the
 // remaining rates once the regions are saturated.
-func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed rampTrials, err error) {
+func runIncreasingRates(ctx context.Context, w *experiment.World, baseLoad load.Load) (trials trialsAtRisingRates, err error) {
 	try := func(rate float64) (*load.Trial, error) {
-		step, err := asked.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
+		step, err := baseLoad.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
 		if err == nil {
-			climbed = append(climbed, step)
+			trials = append(trials, step)
 			w.Logf("%s", step)
 		}
 		return step, err
@@ -99,14 +99,14 @@ func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed
 	for _, rate := range w.FloatSlice("rates") {
 		step, err := try(rate)
 		if err != nil || step.DrainTime < 0 {
-			return climbed, err
+			return trials, err
 		}
 		if step.AchievedRate < minAchievedFraction*rate {
 			break
 		}
 	}
 	_, err = try(unlimitedRate)
-	return climbed, err
+	return trials, err
 }
 
 // minAchievedFraction is the fraction of the offered rate below which the regions count as saturated.

@@ -46,7 +46,7 @@ func TestKnee(t *testing.T) {
 		"nobody saw a write there": {unseen, true},
 		"is not there":             {&load.Trial{AchievedRate: 2990}, true},
 	} {
-		r := rampTrials{step(1000, 990, base, 0), step(2000, 1990, base, 0), c.third}
+		r := trialsAtRisingRates{step(1000, 990, base, 0), step(2000, 1990, base, 0), c.third}
 		want := 1990.0
 		if !c.grew {
 			want = 2990
@@ -55,7 +55,7 @@ func TestKnee(t *testing.T) {
 			t.Errorf("%s: got a knee at %v, %v; want %v, %v", name, rate, grew, want, c.grew)
 		}
 	}
-	at := rampTrials{step(1000, 990, base, 0.01)}
+	at := trialsAtRisingRates{step(1000, 990, base, 0.01)}
 	if rate, grew := at.maxRateBeforeLag(link); rate != 0 || !grew {
 		t.Errorf("it grows at once: got %v, %v", rate, grew)
 	}
@@ -63,7 +63,7 @@ func TestKnee(t *testing.T) {
 
 // A round that was cut short has fewer steps; the one without a pace is the last.
 func TestByRate(t *testing.T) {
-	rounds := []rampTrials{
+	rounds := []trialsAtRisingRates{
 		{step(1000, 990, 1, 0), step(unlimitedRate, 5000, 1, 0)},
 		{step(1000, 991, 1, 0), step(2000, 1990, 1, 0), step(unlimitedRate, 5001, 1, 0)},
 	}

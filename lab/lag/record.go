@@ -13,15 +13,15 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func buildRecord(rounds []rampTrials, difference string) *report.Record {
-	levels, links := groupByRate(rounds), rounds[0][0].Links
+func buildRecord(rounds []trialsAtRisingRates, difference string) *report.Record {
+	trialsByRate, links := groupByRate(rounds), rounds[0][0].Links
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
 		Description: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
 			"without a pace, by wrk straight at the regions. Each step is evaluated over its last two thirds, and starts when all regions have all.",
 			rounds[0][0].Load.Duration, len(rounds)),
-		Tables:  []report.Table{kneeRatesTable(rounds, links), stepsTable(levels, links)},
-		Charts:  charts(levels, links),
+		Tables:  []report.Table{sustainedRatesTable(rounds, links), resultsByRateTable(trialsByRate, links)},
+		Charts:  charts(trialsByRate, links),
 		RawData: rounds,
 	}
 	grewAtOnce, stuck := map[string]bool{}, 0
@@ -35,7 +35,7 @@ func buildRecord(rounds []rampTrials, difference string) *report.Record {
 			stuck++
 		}
 	}
-	knee, grew := lowestKneeRate(rounds)
+	knee, grew := maxRateSustainedByAllLinks(rounds)
 	found := fmt.Sprintf("%d of %d links; up to %.0f writes/s none does", len(grewAtOnce), len(links), knee)
 	if !grew {
 		found += ", which is all that regions take"
@@ -49,33 +49,33 @@ func buildRecord(rounds []rampTrials, difference string) *report.Record {
 
 // groupByRate groups the trials of all rounds by offered rate, in ascending order. Trials without a rate limit come
 // last.
-func groupByRate(rounds []rampTrials) (levels [][]*load.Trial) {
+func groupByRate(rounds []trialsAtRisingRates) (trialsByRate [][]*load.Trial) {
 	all := slices.Concat(rounds...)
-	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(sortKey(a), sortKey(b)) })
+	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(rateSortKey(a), rateSortKey(b)) })
 	for i, step := range all {
 		if i == 0 || step.Load.Rate != all[i-1].Load.Rate {
-			levels = append(levels, nil)
+			trialsByRate = append(trialsByRate, nil)
 		}
-		levels[len(levels)-1] = append(levels[len(levels)-1], step)
+		trialsByRate[len(trialsByRate)-1] = append(trialsByRate[len(trialsByRate)-1], step)
 	}
-	return levels
+	return trialsByRate
 }
 
-func sortKey(step *load.Trial) float64 {
+func rateSortKey(step *load.Trial) float64 {
 	if step.Load.Rate == unlimitedRate {
 		return math.Inf(1)
 	}
 	return step.Load.Rate
 }
 
-func kneeRatesTable(rounds []rampTrials, links []load.LinkStats) report.Table {
+func sustainedRatesTable(rounds []trialsAtRisingRates, links []load.LinkStats) report.Table {
 	t := report.Table{
 		Caption: "The knee of each link: the highest rate, in writes/s on all regions, before the first step at which its lag grew.",
 		Header:  []string{"link", "median", "each round"},
 	}
 	for _, l := range links {
 		var each []string
-		median := trend.SummariseBy(rounds, func(r rampTrials) float64 {
+		median := trend.SummariseBy(rounds, func(r trialsAtRisingRates) float64 {
 			rate, grew := r.maxRateBeforeLag(l.Name)
 			text := fmt.Sprintf("%.0f", rate)
 			if !grew {
@@ -89,7 +89,7 @@ func kneeRatesTable(rounds []rampTrials, links []load.LinkStats) report.Table {
 	return t
 }
 
-func stepsTable(levels [][]*load.Trial, links []load.LinkStats) report.Table {
+func resultsByRateTable(trialsByRate [][]*load.Trial, links []load.LinkStats) report.Table {
 	t := report.Table{
 		Caption: "The steps: of all rounds the median (and the spread). Of each link: how late it shows a write, p50 in ms.",
 		Header:  []string{"offered", "achieved", "write p99 ms", "read p99 ms", "drained after s"},
@@ -97,7 +97,7 @@ func stepsTable(levels [][]*load.Trial, links []load.LinkStats) report.Table {
 	for _, l := range links {
 		t.Header = append(t.Header, l.Name)
 	}
-	for _, level := range levels {
+	for _, level := range trialsByRate {
 		var shown []string
 		for _, l := range links {
 			shown = append(shown, trend.SummariseBy(level, visibilityLagGetter(l.Name, visibilityLagP50)).FormatRange("%.0f"))
@@ -122,23 +122,23 @@ func visibilityLagGetter(link string, quantile func(load.LinkStats) time.Duratio
 }
 
 // linkMetricGetter returns a function that reads the link's metric from a trial, or NaN if the trial lacks the link.
-func linkMetricGetter(link string, figure func(load.LinkStats) float64) func(*load.Trial) float64 {
+func linkMetricGetter(link string, metric func(load.LinkStats) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := findLink(step, link); ok {
-			return figure(l)
+			return metric(l)
 		}
 		return math.NaN()
 	}
 }
 
 // charts plots the median results at each offered rate against the achieved rate.
-func charts(levels [][]*load.Trial, links []load.LinkStats) []report.Chart {
+func charts(trialsByRate [][]*load.Trial, links []load.LinkStats) []report.Chart {
 	chart := func(title, unit string, log bool) report.Chart {
 		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, LogScale: log}}
 	}
 	add := func(c *report.Chart, name string, figure func(*load.Trial) float64) {
 		curve := report.Curve{Name: name, ShowPoints: true}
-		for _, level := range levels {
+		for _, level := range trialsByRate {
 			if y := trend.SummariseBy(level, figure); y.Count > 0 {
 				curve.Points = append(curve.Points, report.XY{X: trend.SummariseBy(level, (*load.Trial).Rate).Median, Y: y.Median})
 			}

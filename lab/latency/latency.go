@@ -81,9 +81,9 @@ type Results struct {
 // SlowLinkResult holds two latencies measured after ExtraRTT was added to one link: that of a write that crosses the
 // link, and that of a local write.
 type SlowLinkResult struct {
-	ExtraRTT          time.Duration `json:"by_ns"`
-	RemoteHandleWrite Stats         `json:"across"`
-	LocalProfileWrite Stats         `json:"profile"`
+	ExtraRTT                time.Duration `json:"by_ns"`
+	CrossRegionWriteLatency Stats         `json:"across"`
+	LocalWriteLatency       Stats         `json:"profile"`
 }
 
 const (
@@ -107,7 +107,7 @@ func measure(ctx context.Context, w *experiment.World) (*Results, error) {
 			kinds = append(kinds, WriteKind{ClientRegion: name, OwnerRegion: owner})
 		}
 	}
-	costs, err := m.measureKinds(ctx, kinds, w.Int("writes"))
+	costs, err := m.measureWriteKinds(ctx, kinds, w.Int("writes"))
 	if err != nil {
 		return nil, err
 	}
@@ -130,8 +130,8 @@ func (k WriteKind) sampleCount(n int) int {
 	return n
 }
 
-// measureKinds measures the given kinds of writes concurrently.
-func (m *latencyMeasurer) measureKinds(ctx context.Context, kinds []WriteKind, writes int) ([]Stats, error) {
+// measureWriteKinds measures the given kinds of writes concurrently.
+func (m *latencyMeasurer) measureWriteKinds(ctx context.Context, kinds []WriteKind, writes int) ([]Stats, error) {
 	total := 0
 	for _, kind := range kinds {
 		total += warmUpWrites + kind.sampleCount(writes)
@@ -142,7 +142,7 @@ func (m *latencyMeasurer) measureKinds(ctx context.Context, kinds []WriteKind, w
 	var running errgroup.Group
 	for i, kind := range kinds {
 		running.Go(func() (err error) {
-			costs[i], err = m.measureKind(ctx, kind, kind.sampleCount(writes), bar.Step)
+			costs[i], err = m.measureWriteKind(ctx, kind, kind.sampleCount(writes), bar.Step)
 			return err
 		})
 	}
@@ -153,13 +153,13 @@ func (m *latencyMeasurer) measureKinds(ctx context.Context, kinds []WriteKind, w
 }
 
 // measureWriteKind times sequential writes of one kind, and calls onProgress before each write.
-func (m *latencyMeasurer) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
+func (m *latencyMeasurer) measureWriteKind(ctx context.Context, kind WriteKind, writes int, onProgress func()) (Stats, error) {
 	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.ClientRegion, kind.OwnerRegion)}
 	times := hdrhistogram.New(1, maxRecordableLatency.Microseconds(), 3)
 	tick := time.NewTicker(writeInterval)
 	defer tick.Stop()
 	for i := -warmUpWrites; i < writes && ctx.Err() == nil; i++ {
-		step()
+		onProgress()
 		name := m.nextKey(kind)
 		sent := time.Now()
 		response, err := m.Regions[kind.ClientRegion].Do(writeRequest(kind, name), nil)
@@ -208,10 +208,10 @@ func (m *latencyMeasurer) measureSlowLink(ctx context.Context) (s SlowLinkResult
 	if err := network.SetLatency(ctx, a, b, m.Topology.RoundTripTime(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
 		return s, err
 	}
-	costs, err := m.measureKinds(ctx, []WriteKind{{ClientRegion: a, OwnerRegion: b}, {ClientRegion: a}}, max(20, m.Int("writes")/10))
+	costs, err := m.measureWriteKinds(ctx, []WriteKind{{ClientRegion: a, OwnerRegion: b}, {ClientRegion: a}}, max(20, m.Int("writes")/10))
 	if err != nil {
 		return s, err
 	}
-	s.RemoteHandleWrite, s.LocalProfileWrite = costs[0], costs[1]
+	s.CrossRegionWriteLatency, s.LocalWriteLatency = costs[0], costs[1]
 	return s, network.ResetLatency(context.WithoutCancel(ctx))
 }

@@ -43,10 +43,10 @@ func (f *Results) buildRecord() *report.Record {
 // but not local writes.
 func (f *Results) assertSlowLinkEffect(r *report.Record) {
 	s := f.SlowLink
-	before, there := f.statsOf(s.RemoteHandleWrite.WriteKind)
-	grown := s.RemoteHandleWrite.P50 - before.P50
-	r.AssertTiming(there && s.RemoteHandleWrite.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
-	r.AssertTiming(s.LocalProfileWrite.Count > 0 && s.LocalProfileWrite.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalProfileWrite.P50))
+	before, there := f.statsOf(s.CrossRegionWriteLatency.WriteKind)
+	grown := s.CrossRegionWriteLatency.P50 - before.P50
+	r.AssertTiming(there && s.CrossRegionWriteLatency.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
+	r.AssertTiming(s.LocalWriteLatency.Count > 0 && s.LocalWriteLatency.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalWriteLatency.P50))
 }
 
 func (f *Results) statsOf(k WriteKind) (Stats, bool) {

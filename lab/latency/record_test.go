@@ -22,7 +22,7 @@ func sound() *Results {
 			profile("us"), handle("us", "us", 0, 50*milli), handle("us", "eu", 80*milli, 130*milli),
 			profile("eu"), handle("eu", "us", 80*milli, 130*milli), handle("eu", "eu", 0, 50*milli),
 		},
-		SlowLink: SlowLinkResult{ExtraRTT: 100 * milli, RemoteHandleWrite: handle("us", "eu", 80*milli, 230*milli), LocalProfileWrite: profile("us")},
+		SlowLink: SlowLinkResult{ExtraRTT: 100 * milli, CrossRegionWriteLatency: handle("us", "eu", 80*milli, 230*milli), LocalWriteLatency: profile("us")},
 	}
 }
 
@@ -43,9 +43,9 @@ func TestRecord_Claims(t *testing.T) {
 		{local, func(f *Results) { f.Stats[0].Count = 0 }},
 		{forward, func(f *Results) { f.Stats[2].P50 = 79 * milli }},
 		{forward, func(f *Results) { f.Stats[2].Failed = 1 }},
-		{longer, func(f *Results) { f.SlowLink.RemoteHandleWrite.P50 = 200 * milli }},
-		{longer, func(f *Results) { f.SlowLink.RemoteHandleWrite.Count = 0 }},
-		{same, func(f *Results) { f.SlowLink.LocalProfileWrite.P50 = 100 * milli }},
+		{longer, func(f *Results) { f.SlowLink.CrossRegionWriteLatency.P50 = 200 * milli }},
+		{longer, func(f *Results) { f.SlowLink.CrossRegionWriteLatency.Count = 0 }},
+		{same, func(f *Results) { f.SlowLink.LocalWriteLatency.P50 = 100 * milli }},
 	} {
 		f := sound()
 		test.spoil(f)

@@ -49,8 +49,8 @@ func Flags(more ...cli.Flag) []cli.Flag {
 	)
 }
 
-func validateOperation(write string) error {
-	if write != Put && write != Incr {
+func validateOperation(operation string) error {
+	if operation != Put && operation != Incr {
 		return fmt.Errorf("want %s or %s", Put, Incr)
 	}
 	return nil

@@ -51,8 +51,8 @@ func SumResponseStats(all []ResponseStats) ResponseStats {
 	return sum
 }
 
-// parseOutput decodes the JSON line that the Lua script prints within wrk's output.
-func parseOutput(printed []byte) (a ResponseStats, err error) {
+// parseWrkOutput decodes the JSON line that the Lua script prints within wrk's output.
+func parseWrkOutput(printed []byte) (a ResponseStats, err error) {
 	_, line, found := bytes.Cut(printed, []byte("\n{"))
 	if !found {
 		return a, fmt.Errorf("it printed no result: %s", lastLine(string(printed)))

@@ -24,17 +24,17 @@ import (
 var wrkScript string
 
 // InstallWrk installs the HTTP load generator wrk if it is missing.
-func InstallWrk(ctx context.Context, say func(string)) error {
+func InstallWrk(ctx context.Context, logProgress func(string)) error {
 	if _, err := exec.LookPath("wrk"); err == nil {
 		return nil
 	}
-	say("installing wrk with apt-get")
+	logProgress("installing wrk with apt-get")
 	return apt.Install(ctx, "wrk")
 }
 
 // Send runs one wrk process for each given region concurrently, and returns their combined statistics.
 func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, error) {
-	file, err := writeScript()
+	file, err := writeWrkScript()
 	if err != nil {
 		return ResponseStats{}, err
 	}
@@ -56,7 +56,7 @@ func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, e
 	return SumResponseStats(responses), nil
 }
 
-func writeScript() (string, error) {
+func writeWrkScript() (string, error) {
 	f, err := os.CreateTemp("", "pangea-*.lua")
 	if err != nil {
 		return "", fmt.Errorf("make wrk's script: %w", err)
@@ -94,7 +94,7 @@ func (l Load) runWrk(ctx context.Context, arguments []string) (ResponseStats, er
 	if complaint.Len() > 0 { // wrk exits with status 0 after a Lua error, so check stderr
 		return ResponseStats{}, errors.New(lastLine(complaint.String()))
 	}
-	responses, err := parseOutput(printed)
+	responses, err := parseWrkOutput(printed)
 	if err == nil && responses.Elapsed < l.Duration*9/10 {
 		err = fmt.Errorf("ended after %v of %v", responses.Elapsed, l.Duration)
 	}

@@ -37,7 +37,7 @@ func (r *Round) changeMembership(ctx context.Context, n *addedRegionClients) err
 	if err != nil {
 		return err
 	}
-	if err := n.stopByRegion[leaves](); err != nil {
+	if err := n.stopFuncByRegion[leaves](); err != nil {
 		return err
 	}
 	return r.runSteadyStage(ctx, n.World)
@@ -54,7 +54,7 @@ func (r *Round) destroyAndRemove(ctx context.Context, n *addedRegionClients, nam
 	if err != nil {
 		return err
 	}
-	if err := n.stopByRegion[name](); err != nil {
+	if err := n.stopFuncByRegion[name](); err != nil {
 		return err
 	}
 	if err := r.runSteadyStage(ctx, n.World); err != nil {
@@ -67,8 +67,8 @@ func (r *Round) destroyAndRemove(ctx context.Context, n *addedRegionClients, nam
 	return r.runSteadyStage(ctx, n.World)
 }
 
-func (r *Round) runChangeStage(ctx context.Context, w *experiment.World, what string, do func(root string) error) error {
-	return r.runStage(w, what, true, func() error { return w.ChangeTopology(ctx, do) })
+func (r *Round) runChangeStage(ctx context.Context, w *experiment.World, name string, do func(root string) error) error {
+	return r.runStage(w, name, true, func() error { return w.ChangeTopology(ctx, do) })
 }
 
 // runSteadyStage runs a stage without a membership change.
@@ -77,14 +77,14 @@ func (r *Round) runSteadyStage(ctx context.Context, w *experiment.World) error {
 	if len(w.Topology.Regions) > countServingRegions(w) {
 		what += " and a lost one"
 	}
-	return r.runStage(w, what, false, func() error { return chaos.Sleep(ctx, r.steadyDuration) })
+	return r.runStage(w, what, false, func() error { return chaos.Sleep(ctx, r.steadyStageDuration) })
 }
 
 // addedRegionClients manages the clients that write directly to newly added regions.
 type addedRegionClients struct {
 	*experiment.World
-	recording    experiment.HistoryRecording
-	stopByRegion map[string]func() error // idempotent function that stops the clients of each region
+	recording        experiment.HistoryRecording
+	stopFuncByRegion map[string]func() error // idempotent function that stops the clients of each region
 }
 
 // ratePerAckMode is the number of operations per second sent directly to a new region with each X-Ack mode.
@@ -96,7 +96,7 @@ func (n *addedRegionClients) start(ctx context.Context, region string) {
 	var sending errgroup.Group
 	for i, ack := range []string{"local", "peer"} {
 		load := n.NewLoadConfig(keyPrefix, workload.MixWithHandles)
-		load.Workload.Seed += uint64(1 + 2*len(n.stopByRegion) + i)
+		load.Workload.Seed += uint64(1 + 2*len(n.stopFuncByRegion) + i)
 		load.OpsPerSecond, load.AckLevel, load.Regions = ratePerAckMode, ack, nil
 		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
@@ -104,14 +104,14 @@ func (n *addedRegionClients) start(ctx context.Context, region string) {
 			return err
 		})
 	}
-	n.stopByRegion[region] = func() error {
+	n.stopFuncByRegion[region] = func() error {
 		stop()
 		return sending.Wait()
 	}
 }
 
 func (n *addedRegionClients) stopAll() {
-	for _, end := range n.stopByRegion {
+	for _, end := range n.stopFuncByRegion {
 		_ = end() // any error is reported elsewhere, at the latest when the history file is closed
 	}
 }

@@ -56,13 +56,13 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	var rounds []*Round
-	joining := world.RegionNames()[initialRegions:]
+	joining := world.RegionNames()[initialRegionCount:]
 	for range l.Int("rounds") {
-		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyDuration: l.Duration("pause"), joiningRegions: joining})
+		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyStageDuration: l.Duration("pause"), joiningRegions: joining})
 		if err != nil {
 			return err
 		}
-		still, err := runRound(ctx, l, fullTopology(world), &Round{steadyDuration: changing.duration(), joiningRegions: joining})
+		still, err := runRound(ctx, l, topologyWithAllRegions(world), &Round{steadyStageDuration: changing.duration(), joiningRegions: joining})
 		if err != nil {
 			return err
 		}
@@ -73,15 +73,15 @@ func run(ctx context.Context, l *experiment.Lab) error {
 
 // Round is one run of the load on a fresh world, with or without membership changes.
 type Round struct {
-	ChangesMembership       bool                    `json:"changes"`
-	Stages                  []*Stage                `json:"stages"`
-	LostRegion              string                  `json:"lost,omitempty"` // name of the destroyed region
-	WritesAckedByLostRegion int                     `json:"taken"`          // writes that the destroyed region had acknowledged
-	FinalStageWrites        map[string]int          `json:"served"`         // writes that each region acknowledged in the last stage
-	HistoryCheck            *experiment.CheckResult `json:"told"`
+	ChangesMembership       bool                           `json:"changes"`
+	Stages                  []*Stage                       `json:"stages"`
+	LostRegion              string                         `json:"lost,omitempty"` // name of the destroyed region
+	WritesAckedByLostRegion int                            `json:"taken"`          // writes that the destroyed region had acknowledged
+	FinalStageWrites        map[string]int                 `json:"served"`         // writes that each region acknowledged in the last stage
+	HistoryCheck            *experiment.HistoryCheckResult `json:"told"`
 
-	steadyDuration time.Duration // duration of each stage without a membership change
-	joiningRegions []string
+	steadyStageDuration time.Duration // duration of each stage without a membership change
+	joiningRegions      []string
 }
 
 // workloadMix is the share of each data class in the workload. Writes to handles (unique names) are unrealistically frequent,
@@ -94,11 +94,11 @@ const keyPrefix = "members"
 // runRound runs the round r on a new cluster and checks the recorded client history.
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.NewLoadConfig(keyPrefix, workloadMix), w.Topology.RegionNames()[:initialRegions]
-		load.Targets = load.Targets[:initialRegions]
-		r.HistoryCheck, err = w.RecordAndCheck(ctx, load, func(recording experiment.HistoryRecording) error {
+		load, stay := w.NewLoadConfig(keyPrefix, workloadMix), w.Topology.RegionNames()[:initialRegionCount]
+		load.Targets = load.Targets[:initialRegionCount]
+		r.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
 			_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
-				n := &addedRegionClients{World: w, recording: recording, stopByRegion: map[string]func() error{}}
+				n := &addedRegionClients{World: w, recording: recording, stopFuncByRegion: map[string]func() error{}}
 				defer n.stopAll()
 				if r.ChangesMembership {
 					return r.changeMembership(ctx, n)

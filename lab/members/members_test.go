@@ -46,7 +46,7 @@ func TestRound_Look(t *testing.T) {
 	}
 	var got []seen
 	for _, s := range r.Stages {
-		one := seen{Failed: s.FailedWrites, Silent: s.LongestHandleOutage}
+		one := seen{Failed: s.FailedWrites, Silent: s.LongestUniqueNameOutage}
 		for _, w := range s.writes {
 			one.Elapsed = append(one.Elapsed, w.latencyMillis)
 		}

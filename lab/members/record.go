@@ -14,9 +14,9 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// maxSlowdown limits the p99 latency of local writes during membership changes, as a multiple of the p99 with fixed
-// membership. maxHandleOutage limits the time between two successful writes to handles (unique names).
-const maxSlowdown, maxHandleOutage = 1.5, 10 * time.Second
+// maxP99SlowdownFactor limits the p99 latency of local writes during membership changes, as a multiple of the p99 with fixed
+// membership. maxUniqueNameOutage limits the time between two successful writes to handles (unique names).
+const maxP99SlowdownFactor, maxUniqueNameOutage = 1.5, 10 * time.Second
 
 func buildRecord(rounds []*Round, rate float64, network report.Network) *report.Record {
 	r := &report.Record{
@@ -27,14 +27,14 @@ func buildRecord(rounds []*Round, rate float64, network report.Network) *report.
 			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*ratePerAckMode, baselineCPU(rounds)),
 		Network: network, RawData: rounds,
 	}
-	properties := experiment.PropertiesTable("round")
+	properties := experiment.NewConsistencyTable("round")
 	for i, one := range rounds {
 		name := fmt.Sprint(i/2 + 1)
 		if !one.ChangesMembership {
 			name += ", nothing changes"
 		}
-		one.HistoryCheck.AddPropertyRows(&properties, name)
-		writes := one.HistoryCheck.SumProperties("counters", "tags", "registers")
+		one.HistoryCheck.AddConsistencyRows(&properties, name)
+		writes := one.HistoryCheck.SumCheckCounts("counters", "tags", "registers")
 		r.AcknowledgedWrites += uint64(writes.NumChecked - writes.NumUnknownOutcome)
 		one.addAssertions(r.AssertionGroup("round " + name + ": "))
 	}
@@ -56,7 +56,7 @@ func (r *Round) addAssertions(of report.AssertionGroup) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0
 	}
 	of.InSummary().Assert(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
-	handles := r.HistoryCheck.SumProperties("handles")
+	handles := r.HistoryCheck.SumCheckCounts("handles")
 	of.InSummary().ForDataClass(workload.Handle).Assert(handles.NumViolations == 0 && handles.NumChecked > handles.NumUnknownOutcome, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.NumViolations, handles.NumChecked)
 }
@@ -66,21 +66,21 @@ func (r *Round) addAssertions(of report.AssertionGroup) {
 func assertLatency(of report.AssertionGroup, rounds []*Round) {
 	of = of.InSummary()
 	everything := func(int, *Stage) bool { return true }
-	changing, still := writeLatency(rounds, true, everything), writeLatency(rounds, false, everything)
+	changing, still := summariseWriteLatency(rounds, true, everything), summariseWriteLatency(rounds, false, everything)
 	times := changing.P99 / max(still.P99, 1e-9)
-	meanwhile := writeLatency(rounds, true, func(_ int, s *Stage) bool { return s.ChangesMembership })
-	of.AssertTiming(still.Count > 0 && changing.Count > 0 && times <= maxSlowdown, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
+	meanwhile := summariseWriteLatency(rounds, true, func(_ int, s *Stage) bool { return s.ChangesMembership })
+	of.AssertTiming(still.Count > 0 && changing.Count > 0 && times <= maxP99SlowdownFactor, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
 		"%.2f times: %.1f ms and %.1f ms; %.1f ms during the changes themselves", times, changing.P99, still.P99, meanwhile.P99)
 	failed, silent := 0, time.Duration(0)
 	for _, r := range rounds {
 		for _, s := range r.Stages {
 			if r.ChangesMembership {
-				failed, silent = failed+s.FailedWrites, max(silent, s.LongestHandleOutage)
+				failed, silent = failed+s.FailedWrites, max(silent, s.LongestUniqueNameOutage)
 			}
 		}
 	}
 	of.AssertTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
-	of.ForDataClass(workload.Handle).AssertTiming(silent > 0 && silent <= maxHandleOutage, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
+	of.ForDataClass(workload.Handle).AssertTiming(silent > 0 && silent <= maxUniqueNameOutage, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.
@@ -95,11 +95,11 @@ func baselineCPU(rounds []*Round) float64 {
 }
 
 // summariseWriteLatency summarises local write latency, in milliseconds, over the selected rounds and stages.
-func writeLatency(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
+func summariseWriteLatency(rounds []*Round, changesMembership bool, includeStage func(int, *Stage) bool) trend.Summary {
 	var all []float64
 	for _, r := range rounds {
 		for i, s := range r.Stages {
-			if r.ChangesMembership == changes && wanted(i, s) {
+			if r.ChangesMembership == changesMembership && includeStage(i, s) {
 				for _, w := range s.writes {
 					all = append(all, w.latencyMillis)
 				}

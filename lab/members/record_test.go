@@ -14,14 +14,14 @@ import (
 func sound() (changing, still *Round) {
 	begun := time.Now()
 	of := func(changes bool, took float64) *Round {
-		r := &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{}}
+		r := &Round{ChangesMembership: changes, HistoryCheck: &experiment.HistoryCheckResult{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
 			r.HistoryCheck.Properties = append(r.HistoryCheck.Properties, audit.Property{Name: name, NumChecked: 10})
 		}
 		for i, what := range []string{"2 regions", "ap is added"} {
 			r.Stages = append(r.Stages, &Stage{
 				Name: what, ChangesMembership: i == 1, Begin: begun.Add(time.Duration(i) * time.Minute), End: begun.Add(time.Duration(i+1) * time.Minute),
-				ServingRegionCount: 2 + i, LongestHandleOutage: time.Second, writes: []writeTiming{{begun, took}},
+				ServingRegionCount: 2 + i, LongestUniqueNameOutage: time.Second, writes: []writeTiming{{begun, took}},
 			})
 		}
 		return r
@@ -53,7 +53,7 @@ func TestRecord_Claims(t *testing.T) {
 		{func(c, _ *Round) { c.FinalStageWrites["us"] = 0 }, []string{"round 1: and all of them serve"}},
 		{func(c, _ *Round) { c.Stages[1].writes[0].latencyMillis = 15.1 }, []string{slow}},
 		{func(c, _ *Round) { c.Stages[1].FailedWrites = 1 }, []string{"every local write is acknowledged"}},
-		{func(c, _ *Round) { c.Stages[1].LongestHandleOutage = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
+		{func(c, _ *Round) { c.Stages[1].LongestUniqueNameOutage = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
 		reporttest.WantFailedClaims(t, of(test.spoil), test.want...)
 	}
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{ChangesMembership: changes, HistoryCheck: &experiment.CheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, HistoryCheck: &experiment.HistoryCheckResult{StateDifference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllClaimsFailed(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

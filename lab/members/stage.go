@@ -15,14 +15,14 @@ import (
 // Stage is a period of a round: either one membership change or the steady time between changes. Its statistics cover
 // only clients of the initial regions.
 type Stage struct {
-	Name                string        `json:"what"`
-	ChangesMembership   bool          `json:"changes"`
-	Begin               time.Time     `json:"begin"`
-	End                 time.Time     `json:"end"`
-	ServingRegionCount  int           `json:"regions"`   // number of regions serving at the end of the stage
-	CPUPercent          float64       `json:"busy"`      // utilisation of all processors
-	FailedWrites        int           `json:"failed"`    // local writes that did not succeed
-	LongestHandleOutage time.Duration `json:"silent_ns"` // longest period overlapping the stage in which no write to a handle (unique name) succeeded
+	Name                    string        `json:"what"`
+	ChangesMembership       bool          `json:"changes"`
+	Begin                   time.Time     `json:"begin"`
+	End                     time.Time     `json:"end"`
+	ServingRegionCount      int           `json:"regions"`   // number of regions serving at the end of the stage
+	CPUPercent              float64       `json:"busy"`      // utilisation of all processors
+	FailedWrites            int           `json:"failed"`    // local writes that did not succeed
+	LongestUniqueNameOutage time.Duration `json:"silent_ns"` // longest period overlapping the stage in which no write to a handle (unique name) succeeded
 
 	writes []writeTiming
 }
@@ -33,15 +33,15 @@ type writeTiming struct {
 	latencyMillis float64
 }
 
-func (r *Round) runStage(w *experiment.World, what string, changes bool, do func() error) error {
-	s := &Stage{Name: what, ChangesMembership: changes, Begin: time.Now()}
+func (r *Round) runStage(w *experiment.World, name string, changesMembership bool, do func() error) error {
+	s := &Stage{Name: name, ChangesMembership: changesMembership, Begin: time.Now()}
 	r.Stages = append(r.Stages, s)
 	cpuPercent()
 	err := do()
 	s.CPUPercent = cpuPercent()
 	s.ServingRegionCount = countServingRegions(w)
-	if s.End = time.Now(); changes && err == nil {
-		w.Logf("%s: %.1f s", what, s.seconds())
+	if s.End = time.Now(); changesMembership && err == nil {
+		w.Logf("%s: %.1f s", name, s.seconds())
 	}
 	return err
 }
@@ -64,9 +64,9 @@ func (s *Stage) seconds() float64 { return s.End.Sub(s.Begin).Seconds() }
 
 // analyseHistory computes each stage's statistics from the client history h. initialNames and remainingNames list the
 // regions at the start and at the end of the round.
-func (r *Round) analyseHistory(h *history.History, stay, left []string) {
+func (r *Round) analyseHistory(h *history.History, initialNames, remainingNames []string) {
 	r.FinalStageWrites = map[string]int{}
-	for _, name := range left {
+	for _, name := range remainingNames {
 		r.FinalStageWrites[name] = 0
 	}
 	var claims []time.Time
@@ -74,7 +74,7 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 	for i := range h.Records {
 		o := &h.Records[i]
 		sent, completed := h.StartedAt.Add(time.Duration(o.StartNanos)), h.StartedAt.Add(time.Duration(o.EndNanos))
-		switch near := slices.Contains(stay, o.Target); {
+		switch near := slices.Contains(initialNames, o.Target); {
 		case o.Kind == workload.Read:
 			continue
 		case near && o.Class != workload.Handle:
@@ -89,7 +89,7 @@ func (r *Round) analyseHistory(h *history.History, stay, left []string) {
 			r.FinalStageWrites[o.ServedBy]++
 		}
 	}
-	r.findHandleOutages(claims)
+	r.findUniqueNameOutages(claims)
 }
 
 // stageAt returns the stage that contains moment. A time outside all stages maps to the first or last stage.
@@ -110,16 +110,16 @@ func (s *Stage) recordWrite(o *history.Record, sent time.Time) {
 	s.writes = append(s.writes, writeTiming{sent, float64(o.EndNanos-o.StartNanos) / 1e6})
 }
 
-// findHandleOutages sets each stage's LongestHandleOutage, given the times at which writes to handles (unique names) succeeded.
-func (r *Round) findHandleOutages(responses []time.Time) {
+// findUniqueNameOutages sets each stage's LongestUniqueNameOutage, given the times at which writes to handles (unique names) succeeded.
+func (r *Round) findUniqueNameOutages(successTimes []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
-	responses = append(responses, end)
-	slices.SortFunc(responses, time.Time.Compare)
+	successTimes = append(successTimes, end)
+	slices.SortFunc(successTimes, time.Time.Compare)
 	last := r.Stages[0].Begin
-	for _, now := range responses {
+	for _, now := range successTimes {
 		for _, s := range r.Stages {
 			if last.Before(s.End) && now.After(s.Begin) {
-				s.LongestHandleOutage = max(s.LongestHandleOutage, now.Sub(last))
+				s.LongestUniqueNameOutage = max(s.LongestUniqueNameOutage, now.Sub(last))
 			}
 		}
 		last = now

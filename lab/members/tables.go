@@ -17,19 +17,19 @@ func stagesTable(rounds []*Round) report.Table {
 			"Local writes are those near the first two regions.",
 		Header: []string{"stage", "took s", "processors busy %", "local writes", "p50 ms", "p99 ms", "failed", "longest without a claim s"},
 	}
-	for _, changes := range []bool{true, false} {
-		for i, first := range firstRoundStages(rounds, changes) {
+	for _, changesMembership := range []bool{true, false} {
+		for i, first := range firstRoundStages(rounds, changesMembership) {
 			var lasted, busy []float64
 			failed, silent := 0, time.Duration(0)
 			for _, r := range rounds {
-				if r.ChangesMembership == changes {
+				if r.ChangesMembership == changesMembership {
 					s := r.Stages[i]
 					lasted, busy = append(lasted, s.seconds()), append(busy, s.CPUPercent)
-					failed, silent = failed+s.FailedWrites, max(silent, s.LongestHandleOutage)
+					failed, silent = failed+s.FailedWrites, max(silent, s.LongestUniqueNameOutage)
 				}
 			}
-			name, w := first.Name, writeLatency(rounds, changes, func(at int, _ *Stage) bool { return at == i })
-			if !changes {
+			name, w := first.Name, summariseWriteLatency(rounds, changesMembership, func(at int, _ *Stage) bool { return at == i })
+			if !changesMembership {
 				name += ", in a world that does not change"
 			}
 			t.Add(name, trend.Summarise(lasted).FormatRange("%.1f"), fmt.Sprintf("%.0f", trend.Summarise(busy).Median),
@@ -40,9 +40,9 @@ func stagesTable(rounds []*Round) report.Table {
 }
 
 // firstRoundStages returns the stages of the first round with, or without, membership changes.
-func firstRoundStages(rounds []*Round, changes bool) []*Stage {
+func firstRoundStages(rounds []*Round, changesMembership bool) []*Stage {
 	for _, r := range rounds {
-		if r.ChangesMembership == changes {
+		if r.ChangesMembership == changesMembership {
 			return r.Stages
 		}
 	}
@@ -57,7 +57,7 @@ func lostWritesTable(rounds []*Round) report.Table {
 	}
 	for _, r := range rounds {
 		if r.LostRegion != "" {
-			oldest := trend.SummariseBy(r.HistoryCheck.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
+			oldest := trend.SummariseBy(r.HistoryCheck.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.AgeAtLoss.Seconds() })
 			t.Add(r.LostRegion, r.WritesAckedByLostRegion, len(r.HistoryCheck.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
 		}
 	}

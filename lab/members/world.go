@@ -11,7 +11,7 @@ import (
 )
 
 // The number of regions at the start of a round, and after all have joined.
-const initialRegions, maxRegions = 2, 5
+const initialRegionCount, maxRegions = 2, 5
 
 // initialTopology returns the topology with which a round starts. Regions that join later are already listed, but
 // marked as removed, so that their addresses are known in advance.
@@ -37,13 +37,13 @@ func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 	w.RTT = latencyMatrix(&w)
 	for i, name := range w.RegionNames() {
 		w.Handles.ShardsByHome[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/maxRegions, (i+1)*w.Handles.Shards/maxRegions-1)
-		w.Regions[i].Removed = i >= initialRegions
+		w.Regions[i].Removed = i >= initialRegionCount
 	}
 	return &w, p.err
 }
 
-// fullTopology returns a copy of the initial topology in which no region is marked as removed.
-func fullTopology(beginning *topology.Topology) *topology.Topology {
+// topologyWithAllRegions returns a copy of the initial topology in which no region is marked as removed.
+func topologyWithAllRegions(beginning *topology.Topology) *topology.Topology {
 	w := *beginning
 	w.Regions = slices.Clone(w.Regions)
 	for i := range w.Regions {

@@ -12,8 +12,8 @@ import (
 
 // TotalCPU returns the CPU time that processes of the given kinds, and their descendants, use while do runs. The kind
 // of a process is its name up to the first "-".
-func TotalCPU(ctx context.Context, parts ProcessSet, kinds []string, do func() error) (sum time.Duration, err error) {
-	pids, err := parts.Pids()
+func TotalCPU(ctx context.Context, processes ProcessSet, kinds []string, do func() error) (sum time.Duration, err error) {
+	pids, err := processes.Pids()
 	if err != nil {
 		return 0, err
 	}

@@ -31,7 +31,7 @@ func AwaitReplication(ctx context.Context, regions map[string]*client.Client) (t
 
 // checkCaughtUp returns an error if a region is unreachable or has not applied *target. If *target is nil, it is first
 // set to the element-wise maximum of all regions' version vectors.
-func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error {
+func checkCaughtUp(regions map[string]*client.Client, target *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {
 		vector, err := AppliedVector(c)
@@ -41,12 +41,12 @@ func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error 
 		vectors[name] = vector
 		all.Join(vector)
 	}
-	if *heads == nil {
-		*heads = all
+	if *target == nil {
+		*target = all
 	}
 	for name, vector := range vectors {
-		if !vector.Covers(*heads) {
-			return fmt.Errorf("%s has %s of %s", name, vector, *heads)
+		if !vector.Covers(*target) {
+			return fmt.Errorf("%s has %s of %s", name, vector, *target)
 		}
 	}
 	return nil

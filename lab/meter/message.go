@@ -19,7 +19,7 @@ type linkProber struct {
 	readers []*nats.Conn
 }
 
-const messageSubject = "meter.probe"
+const probeSubject = "meter.probe"
 
 func newLinkProber(world *topology.Topology, origin string, t *probeResults) (*linkProber, error) {
 	m := &linkProber{started: time.Now()}
@@ -31,7 +31,7 @@ func newLinkProber(world *topology.Topology, origin string, t *probeResults) (*l
 		reader, err := connect(world, region, origin)
 		if err == nil {
 			m.readers = append(m.readers, reader)
-			_, err = reader.Subscribe(messageSubject, func(msg *nats.Msg) {
+			_, err = reader.Subscribe(probeSubject, func(msg *nats.Msg) {
 				if sent, err := strconv.ParseInt(string(msg.Data), 10, 64); err == nil {
 					at := m.started.Add(time.Duration(sent))
 					t.add(linkID{origin, region}, probeResult{at: at, elapsed: time.Since(at)})
@@ -59,7 +59,7 @@ func connect(world *topology.Topology, region, origin string) (*nats.Conn, error
 // send publishes one timestamp, which probes the links to all peers.
 func (m *linkProber) send(context.Context) {
 	sent := strconv.AppendInt(nil, int64(time.Since(m.started)), 10)
-	_ = m.sender.Publish(messageSubject, sent) // a failed publish just yields no sample
+	_ = m.sender.Publish(probeSubject, sent) // a failed publish just yields no sample
 }
 
 func (m *linkProber) close() {

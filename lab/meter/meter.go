@@ -53,8 +53,8 @@ type Meter struct {
 }
 
 // New returns a Meter that samples at the given interval. If openDatabase is nil, WAL growth is not measured.
-func New(world *topology.Topology, parts ProcessSet, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
-	return &Meter{world: world, processes: parts, interval: every, openDatabase: database, processNames: slices.Clone(parts.ProcessNames()), extraProcesses: map[int32]string{}}
+func New(world *topology.Topology, processes ProcessSet, interval time.Duration, openDatabase func(region string) (*sql.DB, error)) *Meter {
+	return &Meter{world: world, processes: processes, interval: interval, openDatabase: openDatabase, processNames: slices.Clone(processes.ProcessNames()), extraProcesses: map[int32]string{}}
 }
 
 // WatchProcess adds a process that is not part of the cluster, such as a load generator, to the measurements. Processes with

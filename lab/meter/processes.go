@@ -28,14 +28,14 @@ func newCPUTracker() *cpuTracker {
 }
 
 // sample returns the CPU and memory use of each named process tree.
-func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[string]resourceUsage, error) {
+func (a *cpuTracker) sample(ctx context.Context, namesByRootPid map[int32]string) (map[string]resourceUsage, error) {
 	pids, err := process.PidsWithContext(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list processes: %w", err)
 	}
 	uses, shared := map[string]resourceUsage{}, map[string]int64{}
 	for _, pid := range pids {
-		part := a.processTreeName(ctx, pid, parts)
+		part := a.processTreeName(ctx, pid, namesByRootPid)
 		if part == "" {
 			continue
 		}
@@ -57,21 +57,21 @@ func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[st
 }
 
 // processTreeName returns the name of the tracked process tree that contains pid, or "" if there is none.
-func (a *cpuTracker) processTreeName(ctx context.Context, pid int32, parts map[int32]string) string {
-	for pid > 1 && parts[pid] == "" {
+func (a *cpuTracker) processTreeName(ctx context.Context, pid int32, namesByRootPid map[int32]string) string {
+	for pid > 1 && namesByRootPid[pid] == "" {
 		if _, known := a.parentPids[pid]; !known {
 			a.parentPids[pid], _ = (&process.Process{Pid: pid}).PpidWithContext(ctx) // 0 if the process has exited
 		}
 		pid = a.parentPids[pid]
 	}
-	return parts[pid]
+	return namesByRootPid[pid]
 }
 
 // add charges the CPU time that pid has used since the previous sample to the named process tree.
-func (a *cpuTracker) add(part string, pid int32, cpu time.Duration) {
+func (a *cpuTracker) add(treeName string, pid int32, cpu time.Duration) {
 	last, known := a.lastCPUByPid[pid]
 	if known || a.hasBaseline { // the first sample only sets the baseline
-		a.cpuByName[part] += max(0, cpu-last)
+		a.cpuByName[treeName] += max(0, cpu-last)
 	}
 	a.lastCPUByPid[pid] = cpu
 }

@@ -86,7 +86,7 @@ func (s *sampler) close() {
 }
 
 // takeSample reads all sources concurrently, so that a hanging source does not delay the others.
-func (s *sampler) takeSample(ctx context.Context, added map[int32]string) sample {
+func (s *sampler) takeSample(ctx context.Context, extraProcesses map[int32]string) sample {
 	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
 	all := sample{at: time.Now(), values: map[seriesKey]float64{}, applyLagByLink: map[linkID]scrape.Histogram{}}
@@ -114,19 +114,19 @@ func (s *sampler) takeSample(ctx context.Context, added map[int32]string) sample
 			return err
 		})
 	}
-	ask(func(one *sample) error { return s.sampleProcesses(ctx, one, added) })
+	ask(func(one *sample) error { return s.sampleProcesses(ctx, one, extraProcesses) })
 	asking.Wait()
 	return all
 }
 
-func (s *sampler) sampleProcesses(ctx context.Context, one *sample, added map[int32]string) error {
+func (s *sampler) sampleProcesses(ctx context.Context, one *sample, extraProcesses map[int32]string) error {
 	if err := s.refreshPids(ctx); err != nil {
 		return err
 	}
 	for name, pid := range s.pids {
-		added[int32(pid)] = name
+		extraProcesses[int32(pid)] = name
 	}
-	uses, err := s.tracker.sample(ctx, added)
+	uses, err := s.tracker.sample(ctx, extraProcesses)
 	for name, u := range uses {
 		one.values[seriesKeyOf(metricCPUSeconds, name)], one.values[seriesKeyOf(metricRSSBytes, name)] = u.cpu.Seconds(), float64(u.rss)
 	}

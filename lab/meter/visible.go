@@ -45,7 +45,7 @@ const maxProbeKeys = 1000
 // fails.
 func (w *visibilityProber) probe(ctx context.Context) {
 	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.keyPrefix, w.probeCount.Add(1)%maxProbeKeys)
-	response, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
+	response, err := request.Do(ctx, w.http, urls[w.origin], request.AddToCounter(key, 1))
 	if err != nil {
 		return
 	}

@@ -35,13 +35,13 @@ type erasureLoad struct {
 	erasures    []*people.Erasure // the acknowledged erasure of each person, or nil
 }
 
-// neverErased reports whether person is in the control group, whose data must remain.
-func neverErased(person int) bool { return person%3 == 0 }
+// isInControlGroup reports whether person is in the control group, whose data must remain.
+func isInControlGroup(person int) bool { return person%3 == 0 }
 
 // runWithErasures writes and erases test persons while injectFaults runs, and then checks what data remains.
-func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p faultPlan, play func() error) error {
+func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p faultPlan, injectFaults func() error) error {
 	if p.load.erasures.personCount == 0 {
-		return play()
+		return injectFaults()
 	}
 	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Erasure, p.load.erasures.personCount)}
 	for _, r := range gen.RegionEndpoints(w.Topology) {
@@ -57,7 +57,7 @@ func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p 
 	for person := range t.erasures {
 		workers.Go(func() { t.writeAndErase(living, person) })
 	}
-	err := play()
+	err := injectFaults()
 	stop()
 	workers.Wait()
 	if err != nil {
@@ -80,12 +80,12 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 		return
 	}
 	ack := t.plan.load.ackMode
-	if neverErased(person) && !t.plan.load.singleRegion {
+	if isInControlGroup(person) && !t.plan.load.singleRegion {
 		ack = "peer"
 	}
 	err := t.Write(person, t.regions, ack)
 	t.logf("person %d is written, wholly: %v", person, err == nil)
-	for wait := time.Duration(ordered) - time.Since(t.startedAt); !neverErased(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
+	for wait := time.Duration(ordered) - time.Since(t.startedAt); !isInControlGroup(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
 		at := r.IntN(len(t.regions))
 		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
 			t.logf("%s takes the erasure %s of person %d", t.regionNames[at], order.ID, person)
@@ -124,10 +124,10 @@ func (o *runResult) checkErasures(ctx context.Context, w *experiment.World, t *e
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
 		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayRollBackDisks(region) })
-		return cmp.Or(err, audit.Erasure{Traces: t.DescribeMarkers(traces.ForPersons(erased))}.Check())
+		return cmp.Or(err, audit.ErasureFindings{Traces: t.DescribeMarkers(traces.ForPersons(erased))}.Check())
 	})
 	if errors.Is(err, people.ErrErasureOverdue) {
-		return audit.Erasure{Overdue: err.Error()}.Check()
+		return audit.ErasureFindings{Overdue: err.Error()}.Check()
 	}
 	if err != nil {
 		return err
@@ -150,7 +150,7 @@ func (o *runResult) survivingErasures(ctx context.Context, w *experiment.World, 
 		case !errors.Is(err, people.ErrUnknownErasure):
 			orders = append(orders, order)
 		case t.plan.load.ackMode != "local" || len(t.plan.regionsLosingDisks()) == 0:
-			return nil, audit.Erasure{LostID: order.ID}.Check()
+			return nil, audit.ErasureFindings{LostID: order.ID}.Check()
 		}
 	}
 	return orders, nil
@@ -171,12 +171,12 @@ func (o *runResult) checkRemainingData(ctx context.Context, w *experiment.World,
 	}
 	var others []int
 	for person := range t.erasures {
-		if neverErased(person) && !t.plan.load.singleRegion { // skip the check with a single region, where a restore may lose any write
+		if isInControlGroup(person) && !t.plan.load.singleRegion { // skip the check with a single region, where a restore may lose any write
 			others = append(others, person)
 		}
 	}
 	missing, _ := t.MissingMarkers(traces, people.InRecordTables, others)
-	if err := (audit.Erasure{Traces: left, Missing: missing}).Check(); err != nil {
+	if err := (audit.ErasureFindings{Traces: left, Missing: missing}).Check(); err != nil {
 		return err
 	}
 	o.erasedPersons = len(erased)

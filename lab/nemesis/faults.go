@@ -9,12 +9,12 @@ import (
 
 // sustainedFaults lists the faults that last a while, such as partitions. Each function adds a fault of about the
 // duration d to the plan, and returns its end time.
-var lastingFaults = []func(g *planGenerator, d time.Duration) time.Duration{
+var sustainedFaults = []func(g *planGenerator, d time.Duration) time.Duration{
 	cutLink, cutLink, slowLink, stallCommits, stallCommits, pauseProcess, fillDisk,
 }
 
 // oneShotFaults lists the brief faults, such as restarts. Each function adds one to the plan and returns its end time.
-var suddenFaults = []func(g *planGenerator) time.Duration{
+var oneShotFaults = []func(g *planGenerator) time.Duration{
 	restartRegion, restartRegion, restartDatabase, loseDisks, loseDisks, loseDisks, skewClock, flapLink, restartRouter,
 }
 
@@ -157,8 +157,8 @@ func (g *planGenerator) interruptRecovery(after time.Duration) time.Duration {
 	return g.planTime + after
 }
 
-// swapBuild adds plan steps that switch a random region to another build of the program, and later switch it back.
-func swapBuild(g *planGenerator) time.Duration {
+// swapRegionBinary adds plan steps that switch a random region to another build of the program, and later switch it back.
+func swapRegionBinary(g *planGenerator) time.Duration {
 	region := g.reserveFaultTarget("", g.regions...)
 	if region == "" {
 		return g.planTime

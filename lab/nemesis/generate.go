@@ -15,12 +15,12 @@ import (
 //   - Two in five check garbage collection while a region is down. Half of these also pin keys to one region.
 //
 // Plans with an older build or a skewed clock get neither variant, because garbage collection then has no time bound.
-func planForSeed(seed uint64, world *topology.Topology, other string) faultPlan {
-	if seed%5 == 0 && other == "" {
-		return generateSingleRegion(seed, world.RegionNames()[0])
+func planForSeed(seed uint64, world *topology.Topology, otherBuildPath string) faultPlan {
+	if seed%5 == 0 && otherBuildPath == "" {
+		return generateSingleRegionPlan(seed, world.RegionNames()[0])
 	}
-	p := generatePlan(seed, world, other)
-	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.hasCommand("skew") {
+	p := generatePlan(seed, world, otherBuildPath)
+	if (seed%5 == 2 || seed%5 == 3) && otherBuildPath == "" && !p.hasCommand("skew") {
 		return p.withFinalOutage(world.RegionNames(), seed%5 == 2)
 	}
 	return p
@@ -30,24 +30,24 @@ func planForSeed(seed uint64, world *topology.Topology, other string) faultPlan 
 // expose bugs. If otherBuildPath is set, regions are temporarily switched to that binary.
 //
 // At most one region loses its disks, so every write that a peer has acknowledged must survive.
-func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan {
-	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linkEndpoints: world.LinkEndpointNames(), otherBuildPath: other, faultedRegions: map[string]bool{}}
+func generatePlan(seed uint64, world *topology.Topology, otherBuildPath string) faultPlan {
+	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.RegionNames(), linkEndpoints: world.LinkEndpointNames(), otherBuildPath: otherBuildPath, faultedRegions: map[string]bool{}}
 	g.victimRegion = pickRandom(g, g.regions)
 	p := faultPlan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),
-		load:  loadConfig{seed: seed, rate: float64(pickRandom(g, []int{40, 100, 200})), keysPerClass: uint64(pickRandom(g, []int{3, 12, 60})), classMix: defaultMix(), ackMode: pickRandom(g, []string{"peer", "peer", "local"})},
+		load:  loadConfig{seed: seed, rate: float64(pickRandom(g, []int{40, 100, 200})), keysPerClass: uint64(pickRandom(g, []int{3, 12, 60})), classMix: defaultClassMix(), ackMode: pickRandom(g, []string{"peer", "peer", "local"})},
 	}
-	if other != "" {
-		p.title += " -other " + other
+	if otherBuildPath != "" {
+		p.title += " -other " + otherBuildPath
 	}
 	for range 2 + g.IntN(2) {
-		if other != "" {
-			swapBuild(g)
+		if otherBuildPath != "" {
+			swapRegionBinary(g)
 		}
 		if world.Witness != nil && g.IntN(2) == 0 {
 			disableWitness(g)
 		}
-		acts := []func(*planGenerator){(*planGenerator).addTargetedFaults, (*planGenerator).addTargetedFaults, (*planGenerator).addRandomFaults, (*planGenerator).changeMembership}
+		acts := []func(*planGenerator){(*planGenerator).addFaultsAroundVictim, (*planGenerator).addFaultsAroundVictim, (*planGenerator).addRandomFaults, (*planGenerator).changeMembership}
 		if len(g.regions) < 3 {
 			acts = acts[:3] // omit membership changes, which would leave one region without a replica
 		}
@@ -56,7 +56,7 @@ func generatePlan(seed uint64, world *topology.Topology, other string) faultPlan
 	p.steps = g.steps
 	p.sort()
 	p.load.atomicBatchPercent = 25
-	if other == "" { // an older build supports neither stocks (bounded counters) nor the change feed
+	if otherBuildPath == "" { // an older build supports neither stocks (bounded counters) nor the change feed
 		p.load.buyersPerRegion, p.load.feedWatcherCount = 2, 4
 	}
 	// Omit deletions if a restored region may have a skewed clock or may not notice the restore. Such a region can
@@ -80,7 +80,7 @@ type planGenerator struct {
 
 // addFaultsAroundVictim first keeps most peers from replicating the writes of one region, the victim. Meanwhile the
 // victim loses its disks, restarts, or has its clock skewed.
-func (g *planGenerator) addTargetedFaults() {
+func (g *planGenerator) addFaultsAroundVictim() {
 	g.faultedRegions = map[string]bool{g.victimRegion: true}
 	begun := g.planTime
 	if g.IntN(3) > 0 {
@@ -129,12 +129,12 @@ func (g *planGenerator) addRandomFaults() {
 	begun, end := g.planTime, g.planTime
 	for range 1 + g.IntN(3) {
 		g.planTime = begun + g.randomDuration(0, 1500*time.Millisecond)
-		window := pickRandom(g, lastingFaults)
+		window := pickRandom(g, sustainedFaults)
 		end = max(end, window(g, g.faultDuration()))
 	}
 	for range 1 + g.IntN(2) {
 		g.planTime = begun + g.randomDuration(300*time.Millisecond, 4*time.Second)
-		strike := pickRandom(g, suddenFaults)
+		strike := pickRandom(g, oneShotFaults)
 		end = max(end, strike(g))
 	}
 	// The next round may begin before this one has ended.

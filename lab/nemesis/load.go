@@ -30,9 +30,9 @@ type loadConfig struct {
 	feedWatcherCount int // the number of clients that watch the change feed
 	erasures         erasureConfig
 
-	singleRegion     bool   // whether to run only the first region of the topology
-	pinnedKeysRegion string // the only region that may store keys under pinnedKeyPrefix; empty if no keys are pinned
-	outageRegion     string // the region to kill after the faults, to check that garbage collection continues; may be empty
+	singleRegion      bool   // whether to run only the first region of the topology
+	pinnedKeysRegion  string // the only region that may store keys under pinnedKeyPrefix; empty if no keys are pinned
+	finalOutageRegion string // the region to kill after the faults, to check that garbage collection continues; may be empty
 }
 
 func (l loadConfig) String() string {
@@ -44,8 +44,8 @@ func (l loadConfig) String() string {
 	if l.pinnedKeysRegion != "" {
 		text += " -pin " + l.pinnedKeysRegion
 	}
-	if l.outageRegion != "" {
-		text += " -away " + l.outageRegion
+	if l.finalOutageRegion != "" {
+		text += " -away " + l.finalOutageRegion
 	}
 	return text
 }
@@ -71,7 +71,7 @@ func parseLoad(text string) (l loadConfig, err error) {
 	flags.Uint64Var(&l.seed, "seed", 1, "")
 	flags.Float64Var(&l.rate, "rate", 60, "")
 	flags.Uint64Var(&l.keysPerClass, "keys", 12, "")
-	flags.StringVar(&l.classMix, "mix", defaultMix(), "")
+	flags.StringVar(&l.classMix, "mix", defaultClassMix(), "")
 	flags.StringVar(&l.ackMode, "ack", "peer", "")
 	flags.IntVar(&l.deletionPercent, "deletions", 0, "")
 	flags.IntVar(&l.expiryPercent, "expiries", 0, "")
@@ -81,7 +81,7 @@ func parseLoad(text string) (l loadConfig, err error) {
 	flags.IntVar(&l.feedWatcherCount, "watchers", 0, "")
 	flags.BoolVar(&l.singleRegion, "alone", false, "")
 	flags.StringVar(&l.pinnedKeysRegion, "pin", "", "")
-	flags.StringVar(&l.outageRegion, "away", "", "")
+	flags.StringVar(&l.finalOutageRegion, "away", "", "")
 	l.erasures.defineFlags(flags)
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
@@ -92,7 +92,7 @@ func parseLoad(text string) (l loadConfig, err error) {
 	if err == nil && (l.feedWatcherCount < 0 || l.feedWatcherCount > maxWatchers) {
 		err = fmt.Errorf("give 0 to %d -watchers", maxWatchers)
 	}
-	if err == nil && l.pinnedKeysRegion != "" && l.pinnedKeysRegion == l.outageRegion {
+	if err == nil && l.pinnedKeysRegion != "" && l.pinnedKeysRegion == l.finalOutageRegion {
 		err = errors.New("give different regions for -pin and -away")
 	}
 	if err == nil {
@@ -105,8 +105,8 @@ func parseLoad(text string) (l loadConfig, err error) {
 	return l, nil
 }
 
-// defaultMix returns a mix of all classes. Handles are overrepresented because their guarantee is the strictest.
-func defaultMix() string {
+// defaultClassMix returns a mix of all classes. Handles are overrepresented because their guarantee is the strictest.
+func defaultClassMix() string {
 	mix := workload.ClassMix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
 	for class, share := range mix {
 		mix[class] = cmp.Or(share, 10)
@@ -127,7 +127,7 @@ const clientTimeout = 14 * time.Second
 // its database, or if the plan has erasures, which shorten key retention.
 //
 // With mixedBuilds, direct loads omit expiries and atomic batches, which an older build would treat as plain writes.
-func (l loadConfig) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
+func (l loadConfig) clientConfigs(world *topology.Topology, losesDatabase map[string]bool, mixedBuilds bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.classMix)
 	if err != nil {
 		return nil, err
@@ -149,10 +149,10 @@ func (l loadConfig) clientConfigs(world *topology.Topology, lost map[string]bool
 		straight.Targets, straight.Regions = []gen.Endpoint{region}, nil
 		straight.Workload.Seed, straight.OtherTargetProbability, straight.SendMinVersionVector = l.seed+uint64(i)+1, 0, false
 		straight.OpsPerSecond /= float64(len(world.Regions))
-		if !lost[region.Name] && l.erasures.personCount == 0 {
+		if !losesDatabase[region.Name] && l.erasures.personCount == 0 {
 			straight.RetryWindow = retryPeriod
 		}
-		if mixed {
+		if mixedBuilds {
 			straight.Workload.ExpiringPercent, straight.Workload.AtomicBatchPercent = 0, 0
 		}
 		loads = append(loads, straight)

@@ -91,7 +91,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if files := c.StringSlice("sum"); len(files) > 0 {
 		return printTotals(c.Root().Writer, files)
 	}
-	h := &faultSearch{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), startedAt: time.Now(), totals: searchTotals{StartedAt: time.Now()}}
+	h := &faultSearch{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), startedAt: time.Now(), totals: faultSearchTotals{StartedAt: time.Now()}}
 	if err := os.MkdirAll(h.dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of findings: %w", err)
 	}
@@ -112,7 +112,7 @@ type faultSearch struct {
 	stack     *stack.Stack
 	dir       string // the directory for failing plans and their logs
 	startedAt time.Time
-	totals    searchTotals
+	totals    faultSearchTotals
 }
 
 func (h *faultSearch) logf(format string, args ...any) {

@@ -21,43 +21,43 @@ import (
 // its stock. If only the database is restored, the region must cope by itself.
 type simulatedOperator struct {
 	*stack.Stack
-	shop                            *stockWorkload
-	stockFreezeQueue                chan string // restored regions whose stock may have to be frozen (taken off sale)
+	stockWorkload                   *stockWorkload
+	restoredRegions                 chan string // restored regions whose stock may have to be frozen (taken off sale)
 	hasBackup                       map[string]bool
 	databaseRestored, streamDamaged map[string]bool    // the regions that have had each fault since their last backup
-	backup                          statusAroundBackup // the region's status before and after its latest backup; set only in a single-region cluster
+	statusAroundLastBackup          statusAroundBackup // the region's status before and after its latest backup; set only in a single-region cluster
 	violation                       error              // the first violation of a guarantee that was detected after a restore
 }
 
-func newOperator(parts *stack.Stack, s *stockWorkload) *simulatedOperator {
-	return &simulatedOperator{Stack: parts, shop: s, stockFreezeQueue: make(chan string, len(s.plan.steps)), hasBackup: map[string]bool{}, databaseRestored: map[string]bool{}, streamDamaged: map[string]bool{}}
+func newOperator(cluster *stack.Stack, s *stockWorkload) *simulatedOperator {
+	return &simulatedOperator{Stack: cluster, stockWorkload: s, restoredRegions: make(chan string, len(s.plan.steps)), hasBackup: map[string]bool{}, databaseRestored: map[string]bool{}, streamDamaged: map[string]bool{}}
 }
 
 // SaveDisks backs up region, and records that the backup exists.
 func (o *simulatedOperator) SaveDisks(ctx context.Context, region string) error {
 	var b statusAroundBackup
-	if o.shop.plan.load.singleRegion {
+	if o.stockWorkload.plan.load.singleRegion {
 		b.before = o.statusIfReady(region)
 	}
 	err := o.Stack.SaveDisks(ctx, region)
 	if err == nil && b.before.Ready {
 		b.after = o.statusIfReady(region)
 	}
-	o.backup = b
+	o.statusAroundLastBackup = b
 	if err == nil {
 		o.hasBackup[region], o.databaseRestored[region], o.streamDamaged[region] = true, false, false
 	}
 	return err
 }
 
-func (o *simulatedOperator) RestoreDisks(ctx context.Context, region string, machine bool) error {
-	if o.databaseRestored[region] = o.hasBackup[region]; o.hasBackup[region] && (machine || o.streamDamaged[region]) {
+func (o *simulatedOperator) RestoreDisks(ctx context.Context, region string, wholeMachine bool) error {
+	if o.databaseRestored[region] = o.hasBackup[region]; o.hasBackup[region] && (wholeMachine || o.streamDamaged[region]) {
 		defer o.pauseBuyers(region)()
 	}
-	if o.shop.plan.load.singleRegion && !machine {
+	if o.stockWorkload.plan.load.singleRegion && !wholeMachine {
 		return o.restoreSingleRegion(ctx, region)
 	}
-	return o.Stack.RestoreDisks(ctx, region, machine)
+	return o.Stack.RestoreDisks(ctx, region, wholeMachine)
 }
 
 func (o *simulatedOperator) DamageStream(ctx context.Context, region string, how chaos.StreamDamage) error {
@@ -75,27 +75,27 @@ func (o *simulatedOperator) Destroy(ctx context.Context, region string) error {
 
 // pauseBuyers pauses all buying clients before region is rolled back. Call afterFault after the rollback. The clients
 // then resume as soon as no unit can be sold twice.
-func (o *simulatedOperator) pauseBuyers(region string) (after func()) {
-	o.shop.activePauses.Add(1)
-	return func() { o.stockFreezeQueue <- region }
+func (o *simulatedOperator) pauseBuyers(region string) (afterFault func()) {
+	o.stockWorkload.activeBuyerPauses.Add(1)
+	return func() { o.restoredRegions <- region }
 }
 
 // freezeStockAfterRestores handles restored regions until ctx ends. If a region has not noticed its rollback, its stock
 // is taken off sale so that no unit is sold twice. The buying clients then resume.
-func (o *simulatedOperator) runStockFreezes(ctx context.Context) {
+func (o *simulatedOperator) freezeStockAfterRestores(ctx context.Context) {
 	var freezing sync.WaitGroup
 	defer freezing.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case region := <-o.stockFreezeQueue:
+		case region := <-o.restoredRegions:
 			freezing.Go(func() {
 				if pending, sign := o.awaitRestored(ctx, region); !sign {
-					o.permitOversale(pending, region)
+					o.exemptFromOversellCheck(pending, region)
 					o.freezeStock(ctx, region)
 				}
-				o.shop.activePauses.Add(-1)
+				o.stockWorkload.activeBuyerPauses.Add(-1)
 			})
 		}
 	}
@@ -103,16 +103,16 @@ func (o *simulatedOperator) runStockFreezes(ctx context.Context) {
 
 // awaitRestored waits until the restored region serves again, and returns the stocks with purchases in flight at that
 // time. rollbackDetected is true if the region fetched its lost log entries before it began to serve.
-func (o *simulatedOperator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, sign bool) {
+func (o *simulatedOperator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, rollbackDetected bool) {
 	var first region.Status
-	pending = o.shop.stocksWithPendingPurchases()
+	pending = o.stockWorkload.stocksWithPendingPurchases()
 	for unready := time.Now(); chaos.Sleep(ctx, 20*time.Millisecond) == nil; {
 		var now region.Status
-		taking, asked := o.shop.stocksWithPendingPurchases(), time.Now()
-		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
+		taking, asked := o.stockWorkload.stocksWithPendingPurchases(), time.Now()
+		if err := o.stockWorkload.regions[name].Get("/status", &now); err == nil && now.Ready {
 			stored, _ := crdt.ParseVector(now.StoredVector) // an unparsable vector is treated as "rollback not detected"
 			later := first.Epoch > 0 && now.Epoch != first.Epoch && stored[crdt.Origin{Region: name, Epoch: first.Epoch}] > first.Head.Seq
-			return pending, later && time.Since(unready) < rollbackDetectionWindow
+			return pending, later && time.Since(unready) < maxReadinessPollGap
 		}
 		if pending, unready = taking, asked; first.Epoch == 0 {
 			first = now
@@ -123,13 +123,13 @@ func (o *simulatedOperator) awaitRestored(ctx context.Context, name string) (pen
 
 // maxReadinessPollGap is too short for a restored region to start serving and then fetch lost log entries. If two polls
 // this close see it go from unready to ready, it must have fetched any recovered entries before serving.
-const rollbackDetectionWindow = 250 * time.Millisecond
+const maxReadinessPollGap = 250 * time.Millisecond
 
 // exemptFromOversellCheck allows the given stocks to be oversold. Their purchases were in flight when region was
 // restored from a backup, so the region may have sold the same units twice.
-func (o *simulatedOperator) permitOversale(pending []*shopStock, region string) {
+func (o *simulatedOperator) exemptFromOversellCheck(pending []*shopStock, region string) {
 	for _, a := range pending {
-		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
+		o.stockWorkload.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
 		a.MayOversell.Store(true)
 	}
 }
@@ -138,7 +138,7 @@ func (o *simulatedOperator) permitOversale(pending []*shopStock, region string) 
 // other clients use the region in its restored state.
 func (o *simulatedOperator) freezeStock(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Sleep(ctx, wait) == nil; wait = 300 * time.Millisecond {
-		if o.shop.sendOnce(region, request.FreezeStock(region)).outcome == audit.Durable {
+		if o.stockWorkload.sendOnce(region, request.FreezeStock(region)).outcome == audit.Durable {
 			return
 		}
 	}
@@ -148,7 +148,7 @@ func (o *simulatedOperator) freezeStock(ctx context.Context, region string) {
 func (s *stockWorkload) beginRequest(e *stockRequest) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.activePauses.Load() > 0 {
+	if s.activeBuyerPauses.Load() > 0 {
 		return false
 	}
 	s.requestsInFlight[e] = true

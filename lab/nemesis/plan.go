@@ -119,7 +119,7 @@ func (p faultPlan) restoreMayGoUndetected(regions []string) bool {
 //   - Clock skew is tripled, because an expiry involves up to three clocks.
 //   - With a membership change there is no limit, because peers may miss a removed region's TTL extensions.
 //   - With an older build there is no limit, because its expiry rules differ.
-func (p faultPlan) maxExpirySkew() (most time.Duration) {
+func (p faultPlan) maxExpirySkew() (skew time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)
 		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if the last word is not a duration
@@ -127,10 +127,10 @@ func (p faultPlan) maxExpirySkew() (most time.Duration) {
 		case strings.HasPrefix(s.command, membershipCommandPrefix), words[0] == "swap":
 			return audit.UnboundedClockSkew
 		case words[0] == "skew":
-			most = max(most, 3*by.Abs())
+			skew = max(skew, 3*by.Abs())
 		case words[0] == "latency":
-			most = max(most, by)
+			skew = max(skew, by)
 		}
 	}
-	return most
+	return skew
 }

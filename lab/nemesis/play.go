@@ -72,7 +72,7 @@ func (h *faultSearch) runPlan(ctx context.Context, p faultPlan, name string) (*r
 	lab := experiment.Open(h.command, h.stack, log)
 	err = lab.WithWorld(ctx, p.load.adaptTopology(*h.stack.Topology()), func(w *experiment.World) error {
 		w.RegionsLosingDisks, w.ExtraExpirySkew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.artifactDir, "history")
-		w.HasOtherWriters = p.load.erasures.personCount > 0 || p.load.pinnedKeysRegion != "" || p.load.outageRegion != ""
+		w.HasOtherWriters = p.load.erasures.personCount > 0 || p.load.pinnedKeysRegion != "" || p.load.finalOutageRegion != ""
 		err := o.runAndCheck(ctx, w, p)
 		if o.violatedGuarantee != "" {
 			return o.saveArtifacts(h, p)
@@ -106,8 +106,8 @@ func (o *runResult) runAndCheck(ctx context.Context, w *experiment.World, p faul
 	if err != nil {
 		return err
 	}
-	result, err := o.runWithWatchers(ctx, w, p, func() (*experiment.CheckResult, error) {
-		return w.RecordAndCheck(ctx, loads[0], func(result experiment.HistoryRecording) error {
+	result, err := o.runWithWatchers(ctx, w, p, func() (*experiment.HistoryCheckResult, error) {
+		return w.RecordAndCheckHistory(ctx, loads[0], func(result experiment.HistoryRecording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
 					_, err := result.SendLoadsDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
@@ -130,9 +130,9 @@ func (o *runResult) runAndCheck(ctx context.Context, w *experiment.World, p faul
 
 // injectFaults plays scenario s and waits until all regions serve and have converged.
 func (o *runResult) injectFaults(ctx context.Context, m *membershipChanger, op *simulatedOperator, s *script.Scenario) error {
-	w, end, l := m.world, m.start(ctx), op.shop.plan.load
+	w, end, l := m.world, m.start(ctx), op.stockWorkload.plan.load
 	if l.pinnedKeysRegion != "" {
-		go writePinnedKeys(ctx, op.shop.regions[l.pinnedKeysRegion]) // the goroutine stops when the client loads end, which cancels ctx
+		go writePinnedKeys(ctx, op.stockWorkload.regions[l.pinnedKeysRegion]) // the goroutine stops when the client loads end, which cancels ctx
 	}
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
@@ -167,20 +167,20 @@ func (o *runResult) injectFaults(ctx context.Context, m *membershipChanger, op *
 }
 
 // recordViolation records a violation of the named guarantee. It returns an error, which stops the load.
-func (o *runResult) recordViolation(promise, detail string) error {
-	o.violatedGuarantee, o.violationDetail = promise, detail
-	return errors.New(promise)
+func (o *runResult) recordViolation(guarantee, detail string) error {
+	o.violatedGuarantee, o.violationDetail = guarantee, detail
+	return errors.New(guarantee)
 }
 
 // recordIfViolation records err if it reports a violated guarantee. It returns an error unless err is nil.
 func (o *runResult) recordIfViolation(err error) error {
-	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
+	if f, ok := errors.AsType[*audit.GuaranteeViolation](err); ok {
 		return o.recordViolation(f.Promise, f.Detail)
 	}
 	return err
 }
 
-func (o *runResult) recordAudit(result *experiment.CheckResult) {
+func (o *runResult) recordAudit(result *experiment.HistoryCheckResult) {
 	o.operations, o.inconclusiveChecks = result.Operations, result.NumInconclusive()
 	if result.StateDifference != "" {
 		o.violatedGuarantee, o.violationDetail = "all regions hold the same", result.StateDifference

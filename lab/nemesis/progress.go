@@ -23,14 +23,14 @@ const pinnedKeyPrefix = "pinned/"
 
 // withFinalOutage returns a copy of the plan that ends with an outage of one region. If pinKeys is set, some keys are
 // also restricted to one of the other regions.
-func (p faultPlan) withFinalOutage(regions []string, pin bool) faultPlan {
+func (p faultPlan) withFinalOutage(regions []string, pinKeys bool) faultPlan {
 	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
-	p.load.outageRegion = regions[r.IntN(len(regions))]
+	p.load.finalOutageRegion = regions[r.IntN(len(regions))]
 	for _, home := range regions {
 		leaves := func(s planStep) bool {
 			return strings.HasPrefix(s.command, membershipCommandPrefix) && strings.HasSuffix(s.command, " "+home)
 		}
-		if pin && home != p.load.outageRegion && !slices.ContainsFunc(p.steps, leaves) { // a region with pinned keys cannot be removed
+		if pinKeys && home != p.load.finalOutageRegion && !slices.ContainsFunc(p.steps, leaves) { // a region with pinned keys cannot be removed
 			p.load.pinnedKeysRegion = home
 		}
 	}
@@ -56,8 +56,8 @@ func writePinnedKeys(ctx context.Context, home *client.Client) {
 // checkGCDuringOutage kills one region of a healthy cluster, and checks that the other regions still purge the rows of
 // erased, deleted and expired records. It then restarts the region.
 func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig) error {
-	serving := w.Topology.Peers(l.outageRegion)
-	if w.Regions[l.outageRegion] == nil || len(serving) == 0 {
+	serving := w.Topology.Peers(l.finalOutageRegion)
+	if w.Regions[l.finalOutageRegion] == nil || len(serving) == 0 {
 		return nil // there is no such region, or the plan has removed it
 	}
 	at, expired := w.Regions[serving[0]], "absence/expired"
@@ -82,7 +82,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig)
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
-	kill, err := w.Chaos().Kill([]string{"region-" + l.outageRegion})
+	kill, err := w.Chaos().Kill([]string{"region-" + l.finalOutageRegion})
 	if err != nil {
 		return err
 	}
@@ -97,9 +97,9 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig)
 	if err != nil {
 		return err
 	}
-	w.Logf("%v have collected their garbage while %s was away", serving, l.outageRegion)
+	w.Logf("%v have collected their garbage while %s was away", serving, l.finalOutageRegion)
 	if err := kill.Heal(ctx); err != nil {
-		return audit.BrokenPromisef("a region serves again", "%s", err.Error())
+		return audit.GuaranteeViolationf("a region serves again", "%s", err.Error())
 	}
 	_, err = w.AwaitReplication(ctx)
 	return err
@@ -108,7 +108,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l loadConfig)
 // writeWithRetry retries each write until the region acknowledges it.
 func writeWithRetry(ctx context.Context, at *client.Client, writes ...request.Request) error {
 	for _, r := range writes {
-		err := awaitOrFail(ctx, "a region that serves accepts writes", func() (string, error) {
+		err := awaitOrReportViolation(ctx, "a region that serves accepts writes", func() (string, error) {
 			if _, err := at.Call(r); err != nil && !errors.Is(err, request.Reason("absent")) {
 				return fmt.Sprintf("%s %s: %v", r.Method, r.Path, err), nil
 			}
@@ -133,7 +133,7 @@ func awaitExpiredDeleted(ctx context.Context, w *experiment.World, p faultPlan, 
 }
 
 // awaitNoRows waits until query returns no rows in any of regions. A timeout violates the named guarantee.
-func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
+func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, guarantee, query string, args ...any) error {
 	for _, name := range regions {
 		db, err := w.Databases.OpenDatabase(name)
 		if err != nil {
@@ -145,7 +145,7 @@ func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, pro
 			return left == "", err
 		})
 		if db.Close(); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			return audit.BrokenPromisef(promise, "after %v %s has rows of %.300s", cleanupTimeout, name, left)
+			return audit.GuaranteeViolationf(guarantee, "after %v %s has rows of %.300s", cleanupTimeout, name, left)
 		}
 		if err != nil {
 			return fmt.Errorf("search the tables of %s: %w", name, err)

@@ -29,7 +29,7 @@ type stockWorkload struct {
 	log                     *log.Logger
 	regions                 map[string]*client.Client // one client per region; not shared with World.Regions, whose clients a membership change may close
 	stocks                  []*shopStock
-	activePauses            atomic.Int32           // the number of restored regions that could still oversell; buyers pause while it is positive
+	activeBuyerPauses       atomic.Int32           // the number of restored regions that could still oversell; buyers pause while it is positive
 	firstUnexpectedResponse atomic.Pointer[string] // the first error response that injected faults cannot have caused
 
 	mu               sync.Mutex
@@ -70,22 +70,22 @@ func newStockWorkload(w *experiment.World, p faultPlan, folder string) (s *stock
 }
 
 // runWithBuyers runs buying clients while injectFaults runs, and then checks that no unit was oversold or lost.
-func (o *runResult) runWithBuyers(ctx context.Context, w *experiment.World, op *simulatedOperator, play func() error) error {
-	s, regions := op.shop, w.Topology.RegionNames()
+func (o *runResult) runWithBuyers(ctx context.Context, w *experiment.World, op *simulatedOperator, injectFaults func() error) error {
+	s, regions := op.stockWorkload, w.Topology.RegionNames()
 	if s.plan.load.buyersPerRegion == 0 {
-		return play()
+		return injectFaults()
 	}
 	var worker, buyers sync.WaitGroup
 	defer worker.Wait()
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	worker.Go(func() { op.runStockFreezes(ctx) })
+	worker.Go(func() { op.freezeStockAfterRestores(ctx) })
 	buying, stop := context.WithCancel(ctx)
 	for i := range s.plan.load.buyersPerRegion * len(regions) {
 		r := rand.New(rand.NewPCG(s.plan.load.seed, 1<<32+uint64(i)))
 		buyers.Go(func() { s.runBuyer(buying, regions[i%len(regions)], r) })
 	}
-	err := play()
+	err := injectFaults()
 	stop()
 	if buyers.Wait(); err != nil {
 		return err

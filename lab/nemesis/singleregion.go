@@ -15,7 +15,7 @@ import (
 // database restore race with the first erasures.
 //
 // Without peers a restore may lose writes, so the load omits unique names and stocks, which cannot tolerate that.
-func generateSingleRegion(seed uint64, name string) faultPlan {
+func generateSingleRegionPlan(seed uint64, name string) faultPlan {
 	g := &planGenerator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
 	for _, backup := range []time.Duration{g.randomDuration(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
 		for range 1 + g.IntN(2) {
@@ -36,7 +36,7 @@ func generateSingleRegion(seed uint64, name string) faultPlan {
 
 // statusIfReady returns the status of a region that is ready, and the zero value otherwise.
 func (o *simulatedOperator) statusIfReady(name string) (s region.Status) {
-	if err := o.shop.regions[name].Get("/status", &s); err != nil || !s.Ready {
+	if err := o.stockWorkload.regions[name].Get("/status", &s); err != nil || !s.Ready {
 		return region.Status{}
 	}
 	return s
@@ -54,15 +54,15 @@ const maxUnshippedEntries = 50
 // The check runs only if the stream certainly has the lost entries. That requires that the process has not restarted
 // since the backup, and has not trimmed any entry written since.
 func (o *simulatedOperator) restoreSingleRegion(ctx context.Context, name string) error {
-	b, now := o.backup, o.statusIfReady(name)
+	b, now := o.statusAroundLastBackup, o.statusIfReady(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
 	promised := b.before.Ready && b.after.Ready && b.before.Instance == now.Instance && b.before.Epoch == now.Epoch &&
 		!o.streamDamaged[name] && now.Head.Seq > b.after.Head.Seq+maxUnshippedEntries && o.hasEntry(ctx, log, b.before.Head.Seq)
-	o.shop.log.Printf("the restore of %s must recover writes: %v", name, promised)
+	o.stockWorkload.log.Printf("the restore of %s must recover writes: %v", name, promised)
 	if err := o.Stack.RestoreDisks(ctx, name, false); err != nil || !promised {
 		return err
 	}
-	err := awaitOrFail(ctx, "a restored region recovers writes from its stream", func() (string, error) {
+	err := awaitOrReportViolation(ctx, "a restored region recovers writes from its stream", func() (string, error) {
 		s := o.statusIfReady(name)
 		if stored, _ := crdt.ParseVector(s.StoredVector); s.Epoch > now.Epoch && stored[log] > b.after.Head.Seq {
 			return "", nil
@@ -74,7 +74,7 @@ func (o *simulatedOperator) restoreSingleRegion(ctx context.Context, name string
 }
 
 // hasEntry reports whether the region that writes log still has entry number seq in its database.
-func (o *simulatedOperator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
+func (o *simulatedOperator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (found bool) {
 	db, err := o.OpenDatabase(log.Region)
 	if err != nil {
 		return false
@@ -82,5 +82,5 @@ func (o *simulatedOperator) hasEntry(ctx context.Context, log crdt.Origin, seq u
 	defer db.Close()
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // Postgres may be suspended
 	defer cancel()
-	return db.QueryRowContext(ctx, "select true from entry where origin = $1 and seq = $2", log.String(), seq).Scan(&kept) == nil
+	return db.QueryRowContext(ctx, "select true from entry where origin = $1 and seq = $2", log.String(), seq).Scan(&found) == nil
 }

@@ -43,8 +43,8 @@ func (s salesTotals) String() string {
 
 // checkStocks checks that no stock (bounded counter) was oversold or lost units. It runs after all faults are repaired.
 func (o *runResult) checkStocks(ctx context.Context, w *experiment.World, s *stockWorkload) error {
-	err := awaitOrFail(ctx, "a region freezes its stock", func() (string, error) {
-		if s.activePauses.Load() > 0 {
+	err := awaitOrReportViolation(ctx, "a region freezes its stock", func() (string, error) {
+		if s.activeBuyerPauses.Load() > 0 {
 			return "POST /freeze has not succeeded", nil
 		}
 		return "", nil
@@ -67,21 +67,21 @@ func (o *runResult) checkStocks(ctx context.Context, w *experiment.World, s *sto
 }
 
 // awaitOrReportViolation polls check until it returns "". A timeout violates the named guarantee.
-func awaitOrFail(ctx context.Context, promise string, step func() (waits string, err error)) error {
-	var waits string
+func awaitOrReportViolation(ctx context.Context, guarantee string, check func() (waitingFor string, err error)) error {
+	var waitingFor string
 	err := experiment.PollUntil(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
-		waits, err = step()
-		return waits == "", err
+		waitingFor, err = check()
+		return waitingFor == "", err
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		return audit.BrokenPromisef(promise, "%s", waits)
+		return audit.GuaranteeViolationf(guarantee, "%s", waitingFor)
 	}
 	return err
 }
 
 // stockCheck checks the final balance of one stock (bounded counter) against the clients' writes.
 type stockCheck struct {
-	shop *stockWorkload
+	workload *stockWorkload
 	*shopStock
 	world *experiment.World
 }
@@ -89,8 +89,8 @@ type stockCheck struct {
 // run checks the stock's remaining units against the recorded writes. It then puts units that were frozen after a data
 // loss back on sale, sells all units, and checks the balance again.
 func (t *stockCheck) run(ctx context.Context, sum *salesTotals) error {
-	l, err := t.awaitAgreedLevel(ctx)
-	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozenUnits(l, t.shop.plan.mayFreezeStock)); err != nil {
+	l, err := t.awaitConvergedStockLevel(ctx)
+	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozenUnits(l, t.workload.plan.mayFreezeStock)); err != nil {
 		return err
 	}
 	*sum = salesTotals{UnitsSold: t.Taken.Acknowledged(), UnitsFrozen: l.FrozenUnits, UnitsUnfrozen: t.ReleasableUnits(l.StockLevel)}
@@ -107,15 +107,15 @@ func (t *stockCheck) run(ctx context.Context, sum *salesTotals) error {
 	if err != nil {
 		return err
 	}
-	l, err = t.awaitAgreedLevel(ctx)
+	l, err = t.awaitConvergedStockLevel(ctx)
 	t.MayLoseUnits = true // unfreezing may have written off units that could not be accounted for
 	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.UnsoldUnits), t.CheckBalance(l.StockLevel))
 }
 
-// awaitAgreedLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
+// awaitConvergedStockLevel waits until all regions report the same numbers of remaining and frozen units for the stock, and returns
 // those numbers.
-func (t *stockCheck) awaitAgreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
-	err = awaitOrFail(ctx, "all regions agree on a stock", func() (string, error) {
+func (t *stockCheck) awaitConvergedStockLevel(ctx context.Context) (l audit.StockLevel, err error) {
+	err = awaitOrReportViolation(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.AwaitReplication(ctx); err != nil {
 			return "", err
 		}
@@ -128,7 +128,7 @@ func (t *stockCheck) awaitAgreedLevel(ctx context.Context) (l audit.StockLevel, 
 			text := fmt.Sprintf("%d left, %d frozen %v", l.UnsoldUnits, l.FrozenUnits, l.FrozenByRegion)
 			said[text] = append(said[text], name)
 		}
-		t.shop.log.Printf("%s: %v", t.Key, said)
+		t.workload.log.Printf("%s: %v", t.Key, said)
 		if len(said) > 1 {
 			return fmt.Sprintf("%s: %v", t.Key, said), nil
 		}
@@ -147,12 +147,12 @@ func (p faultPlan) mayFreezeStock(region string) bool {
 
 // releaseFrozenUnits puts unitsToRelease frozen units back on sale and writes off the rest. It then checks that the
 // stock has exactly wantOnSale units.
-func (t *stockCheck) releaseFrozenUnits(ctx context.Context, counted, onSale int64) error {
+func (t *stockCheck) releaseFrozenUnits(ctx context.Context, unitsToRelease, wantOnSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
-	r := request.ReleaseFrozenStock(t.Key, counted)
+	r := request.ReleaseFrozenStock(t.Key, unitsToRelease)
 	r.IdempotencyKey = "release-" + t.Key
-	err := awaitOrFail(ctx, "frozen stock can be released", func() (string, error) {
-		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.firstUnexpectedResponse.Load() == nil {
+	err := awaitOrReportViolation(ctx, "frozen stock can be released", func() (string, error) {
+		if t.workload.sendOnce(at, r).outcome != audit.Durable && t.workload.firstUnexpectedResponse.Load() == nil {
 			return at + " does not release " + t.Key, nil
 		}
 		return "", nil
@@ -160,8 +160,8 @@ func (t *stockCheck) releaseFrozenUnits(ctx context.Context, counted, onSale int
 	if err != nil {
 		return err
 	}
-	l, err := t.awaitAgreedLevel(ctx)
-	return cmp.Or(err, t.CheckLevelAfterRelease(l.StockLevel, onSale))
+	l, err := t.awaitConvergedStockLevel(ctx)
+	return cmp.Or(err, t.CheckLevelAfterRelease(l.StockLevel, wantOnSale))
 }
 
 // sellOut buys units in all regions concurrently until each region reports the stock as sold out. It returns the number
@@ -172,9 +172,9 @@ func (t *stockCheck) sellOut(ctx context.Context) (sold audit.UnitsByOutcome, er
 	for at := range t.world.Regions {
 		regions.Go(func() error {
 			var result stockResponse
-			return awaitOrFail(ctx, "what is on sale can be sold", func() (string, error) {
+			return awaitOrReportViolation(ctx, "what is on sale can be sold", func() (string, error) {
 				by := max(1, result.LocalUnits)
-				result = t.shop.send(ctx, &stockRequest{region: at, ackMode: "local", operations: []stockOperation{{t.shopStock, "take", by}}})
+				result = t.workload.send(ctx, &stockRequest{region: at, ackMode: "local", operations: []stockOperation{{t.shopStock, "take", by}}})
 				if result.soldOut && result.UnsoldUnits == 0 {
 					return "", nil
 				}

@@ -35,7 +35,7 @@ func (e *stockRequest) httpRequest() request.Request {
 	for _, l := range e.operations {
 		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.Key, l.units)
 	}
-	r := request.Atomic(lines)
+	r := request.AtomicBatch(lines)
 	if l := e.operations[0]; len(e.operations) == 1 {
 		if r = request.TakeStock(l.Key, l.units); l.verb == "add" {
 			r = request.AddStock(l.Key, l.units)
@@ -70,7 +70,7 @@ func (s *stockWorkload) send(ctx context.Context, e *stockRequest) (result stock
 	}
 	result = s.sendOnce(e.region, r)
 	for until := time.Now().Add(retryPeriod); result.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {
-		if chaos.Sleep(ctx, 300*time.Millisecond) != nil || s.activePauses.Load() > 0 {
+		if chaos.Sleep(ctx, 300*time.Millisecond) != nil || s.activeBuyerPauses.Load() > 0 {
 			break
 		}
 		if again := s.sendOnce(e.region, r); again.outcome == audit.Durable {

@@ -21,8 +21,8 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// searchTotals summarizes one fault search. It is stored as one line of "hunts.jsonl".
-type searchTotals struct {
+// faultSearchTotals summarizes one fault search. It is stored as one line of "hunts.jsonl".
+type faultSearchTotals struct {
 	Commit        string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
 	StartedAt     time.Time `json:"begun"`
 	PlansRun      int       `json:"worlds"`
@@ -34,8 +34,8 @@ type searchTotals struct {
 	Violations []string       `json:"broken"`
 }
 
-func (t *searchTotals) add(p faultPlan, o *runResult) {
-	world := searchTotals{PlansRun: 1, Seconds: o.duration.Seconds(), Operations: o.operations, ErasedPersons: o.erasedPersons, salesTotals: o.sales, Faults: o.faultCounts}
+func (t *faultSearchTotals) add(p faultPlan, o *runResult) {
+	world := faultSearchTotals{PlansRun: 1, Seconds: o.duration.Seconds(), Operations: o.operations, ErasedPersons: o.erasedPersons, salesTotals: o.sales, Faults: o.faultCounts}
 	if o.violatedGuarantee != "" {
 		world.Violations = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.violatedGuarantee)}
 	}
@@ -44,7 +44,7 @@ func (t *searchTotals) add(p faultPlan, o *runResult) {
 
 // save appends the totals as a JSON line to the file given by the flag -tally. Several fault searches may append
 // concurrently.
-func (t *searchTotals) save(ctx context.Context, c *cli.Command) error {
+func (t *faultSearchTotals) save(ctx context.Context, c *cli.Command) error {
 	if t.PlansRun == 0 {
 		return nil
 	}
@@ -65,19 +65,19 @@ func (t *searchTotals) save(ctx context.Context, c *cli.Command) error {
 // printTotals adds up the summaries of fault searches stored in files. It prints the sums overall and for the most
 // recent commit.
 func printTotals(out io.Writer, files []string) error {
-	var all, last searchTotals
+	var all, last faultSearchTotals
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			return fmt.Errorf("read tallies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
-			var t searchTotals
+			var t faultSearchTotals
 			if err := json.Unmarshal([]byte(line), &t); err != nil {
 				return fmt.Errorf("%s: %w", file, err)
 			}
 			if all.merge(t); t.Commit != last.Commit && t.StartedAt.After(last.StartedAt) {
-				last = searchTotals{Commit: t.Commit, StartedAt: t.StartedAt}
+				last = faultSearchTotals{Commit: t.Commit, StartedAt: t.StartedAt}
 			}
 			if t.Commit == last.Commit {
 				last.merge(t)
@@ -101,7 +101,7 @@ func printTotals(out io.Writer, files []string) error {
 	return err
 }
 
-func (t *searchTotals) merge(other searchTotals) {
+func (t *faultSearchTotals) merge(other faultSearchTotals) {
 	if t.Faults == nil {
 		t.Faults = map[string]int{}
 	}

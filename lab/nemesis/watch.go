@@ -43,9 +43,9 @@ func (w feedStats) String() string {
 }
 
 // runWithWatchers runs change feed clients while injectFaults runs, and then checks that they missed no write.
-func (o *runResult) runWithWatchers(ctx context.Context, w *experiment.World, p faultPlan, play func() (*experiment.CheckResult, error)) (*experiment.CheckResult, error) {
+func (o *runResult) runWithWatchers(ctx context.Context, w *experiment.World, p faultPlan, injectFaults func() (*experiment.HistoryCheckResult, error)) (*experiment.HistoryCheckResult, error) {
 	if p.load.feedWatcherCount == 0 {
-		return play()
+		return injectFaults()
 	}
 	file, err := os.Create(filepath.Join(o.artifactDir, "feed.log"))
 	if err != nil {
@@ -63,7 +63,7 @@ func (o *runResult) runWithWatchers(ctx context.Context, w *experiment.World, p 
 		a.watchers = append(a.watchers, one)
 		watching.Go(func() { a.watchAndSwitchRegions(ctx, base, one, r) })
 	}
-	result, err := play()
+	result, err := injectFaults()
 	if err != nil || result.StateDifference != "" || result.Err() != nil {
 		return result, err
 	}
@@ -97,7 +97,7 @@ func (a *watcherGroup) watchAndSwitchRegions(ctx context.Context, cfg client.Con
 }
 
 // watchOnce resumes the change feed of w, and records up to maxChanges changes or until ctx ends.
-func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watcher, most int) error {
+func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watcher, maxChanges int) error {
 	cfg.Observe = func(_ context.Context, at client.Attempt) {
 		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)
 		w.recordAttempt(at)
@@ -107,12 +107,12 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 		return err
 	}
 	s, _ := c.Session("") // the empty version vector is always valid
-	for change, err := range s.WatchAfter(ctx, w.resumeVersion(), w.prefixes...) {
+	for change, err := range s.WatchAfter(ctx, w.resumeEventID(), w.prefixes...) {
 		if err != nil {
 			return err
 		}
 		a.log.Printf("%s: %+v at %s", w.name, change.Ref, change.Version)
-		if most--; w.recordChange(change) != nil || most == 0 {
+		if maxChanges--; w.recordChange(change) != nil || maxChanges == 0 {
 			break
 		}
 	}
@@ -121,7 +121,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
-func (o *runResult) checkWatchers(ctx context.Context, a *watcherGroup, p faultPlan, result *experiment.CheckResult) error {
+func (o *runResult) checkWatchers(ctx context.Context, a *watcherGroup, p faultPlan, result *experiment.HistoryCheckResult) error {
 	all, err := a.world.MaxAppliedVector(a.world.Topology.RegionNames()...)
 	if err != nil {
 		return err

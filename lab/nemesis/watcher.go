@@ -20,19 +20,19 @@ import (
 	"github.com/pangea-db/pangea/region/feed"
 )
 
-// recordWrite identifies a record and the log entry that changed it.
-type recordWrite struct {
+// loggedWrite identifies a record and the log entry that changed it.
+type loggedWrite struct {
 	client.Ref
 	region.Position
 }
 
-func (w recordWrite) String() string {
+func (w loggedWrite) String() string {
 	return fmt.Sprintf("%s %s, changed by entry %d of %s", w.Class, w.Key, w.Seq, w.Origin)
 }
 
 // writesRequiringNotification returns the acknowledged writes up to appliedVector that the change feed must deliver.
 // Writes are identified by log position, so it skips regions that may roll back and reuse positions.
-func writesRequiringNotification(h *history.History, applied crdt.Vector, mayRollBack func(region string) bool) (writes []recordWrite, err error) {
+func writesRequiringNotification(h *history.History, appliedVector crdt.Vector, mayRollBack func(region string) bool) (writes []loggedWrite, err error) {
 	for _, r := range h.Records {
 		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || mayRollBack(r.ServedBy) || slices.ContainsFunc(r.BatchLines, workload.BatchLine.UsesHandle) {
 			continue
@@ -43,8 +43,8 @@ func writesRequiringNotification(h *history.History, applied crdt.Vector, mayRol
 		}
 		at := logPositionOf(r)
 		for _, l := range lines {
-			if certainlyChangesRecord(l) && !mayHaveExpiredInFlight(l, h.StartedAt) && at.Seq > 0 && at.Seq <= applied[at.Origin] {
-				writes = append(writes, recordWrite{client.Ref{Class: client.Class(l.Class.String()), Key: l.Key}, at})
+			if certainlyChangesRecord(l) && !mayHaveExpiredInFlight(l, h.StartedAt) && at.Seq > 0 && at.Seq <= appliedVector[at.Origin] {
+				writes = append(writes, loggedWrite{client.Ref{Class: client.Class(l.Class.String()), Key: l.Key}, at})
 			}
 		}
 	}
@@ -63,7 +63,7 @@ func certainlyChangesRecord(r history.Record) bool {
 // mayHaveExpiredInFlight reports whether the expiry of a write may have passed before its response. Such a write may change nothing.
 func mayHaveExpiredInFlight(r history.Record, started time.Time) bool {
 	expiry, err := time.Parse(time.RFC3339, r.Expires)
-	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.UsualClockSkew))
+	return err == nil && expiry.Before(started.Add(time.Duration(r.EndNanos)+audit.DefaultMaxClockSkew))
 }
 
 // logPositionOf returns the log position of the write r, taken from the version vector in its response.
@@ -87,11 +87,11 @@ type watcher struct {
 	prefixes []string
 
 	mu                 sync.Mutex
-	lastVersion        string               // the ID of the last feed event received, from which the next connection resumes
+	lastEventID        string               // the ID of the last feed event received, from which the next connection resumes
 	region             string               // the region that responded last
 	regionSwitches     int                  // how often the responding region changed
-	coveredRanges      []logRange           // the log ranges that the feed has covered; a new range begins whenever the feed starts over
-	notifiedWrites     map[recordWrite]bool // the writes that the feed has reported to this watcher
+	watchedLogRanges   []logRange           // the log ranges that the feed has covered; a new range begins whenever the feed starts over
+	notifiedWrites     map[loggedWrite]bool // the writes that the feed has reported to this watcher
 	unexpectedEventErr error
 }
 
@@ -101,17 +101,17 @@ type logRange struct{ after, upTo crdt.Vector }
 // newWatcher returns watcher number i. Even-numbered watchers watch all keys of the load, and odd-numbered ones a
 // subset.
 func newWatcher(i int) *watcher {
-	w := &watcher{name: fmt.Sprint("watcher ", i), prefixes: []string{keyPrefix}, notifiedWrites: map[recordWrite]bool{}}
+	w := &watcher{name: fmt.Sprint("watcher ", i), prefixes: []string{keyPrefix}, notifiedWrites: map[loggedWrite]bool{}}
 	if i%2 == 1 {
 		w.prefixes = []string{keyPrefix + "1", keyPrefix + "10", keyPrefix + "2", keyPrefix + "b"}
 	}
 	return w
 }
 
-func (w *watcher) resumeVersion() string {
+func (w *watcher) resumeEventID() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.lastVersion
+	return w.lastEventID
 }
 
 func (w *watcher) recordAttempt(at client.Attempt) {
@@ -132,19 +132,19 @@ func (w *watcher) recordChange(c client.Change) error {
 	defer w.mu.Unlock()
 	whole, err := feed.ParseEventID(c.Version)
 	switch {
-	case err != nil, !c.Start && (len(w.coveredRanges) == 0 || !w.watches(c.Key)):
+	case err != nil, !c.Start && (len(w.watchedLogRanges) == 0 || !w.watches(c.Key)):
 		w.unexpectedEventErr = cmp.Or(w.unexpectedEventErr, fmt.Errorf("%s of %q was sent %+v", w.name, w.prefixes, c))
 		return w.unexpectedEventErr
 	case c.Start:
-		w.coveredRanges = append(w.coveredRanges, logRange{whole, whole.Clone()})
+		w.watchedLogRanges = append(w.watchedLogRanges, logRange{whole, whole.Clone()})
 	default:
-		w.coveredRanges[len(w.coveredRanges)-1].upTo.Join(whole)
+		w.watchedLogRanges[len(w.watchedLogRanges)-1].upTo.Join(whole)
 		id, _ := crdt.ParseVector(c.Version) // ParseEventID has validated the version
 		for log, seq := range id {
-			w.notifiedWrites[recordWrite{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
+			w.notifiedWrites[loggedWrite{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
 		}
 	}
-	w.lastVersion = c.Version
+	w.lastEventID = c.Version
 	return nil
 }
 
@@ -157,26 +157,26 @@ type watcherVerdict struct {
 
 // checkNotified verifies that the watcher was notified of each write. Writes that the feed skipped by starting over are
 // exempt, because an application then rereads its data.
-func (w *watcher) checkNotified(writes []recordWrite) (v watcherVerdict) {
+func (w *watcher) checkNotified(writes []loggedWrite) (v watcherVerdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
 	case w.unexpectedEventErr != nil:
 		return watcherVerdict{missedWrite: w.unexpectedEventErr.Error() + "."}
-	case len(w.coveredRanges) == 0:
+	case len(w.watchedLogRanges) == 0:
 		return watcherVerdict{pendingWrite: w.name + " has never begun."}
 	}
-	v.regionSwitches, v.restarts = w.regionSwitches-1, len(w.coveredRanges)-1
+	v.regionSwitches, v.restarts = w.regionSwitches-1, len(w.watchedLogRanges)-1
 	for _, x := range writes {
 		passed := func(s logRange) bool { return s.after[x.Origin] < x.Seq && x.Seq <= s.upTo[x.Origin] }
 		switch {
 		case !w.watches(x.Key):
 		case w.notifiedWrites[x]:
 			v.changes++
-		case slices.ContainsFunc(w.coveredRanges, passed):
+		case slices.ContainsFunc(w.watchedLogRanges, passed):
 			return watcherVerdict{missedWrite: fmt.Sprintf("%s has gone beyond %v, and was not notified of it.", w.name, x)}
-		case x.Seq > w.coveredRanges[len(w.coveredRanges)-1].after[x.Origin]:
-			v.pendingWrite = fmt.Sprintf("%s has stopped at %s, and was not notified of %v.", w.name, w.lastVersion, x)
+		case x.Seq > w.watchedLogRanges[len(w.watchedLogRanges)-1].after[x.Origin]:
+			v.pendingWrite = fmt.Sprintf("%s has stopped at %s, and was not notified of %v.", w.name, w.lastEventID, x)
 		}
 	}
 	return v

@@ -11,10 +11,10 @@ import (
 
 // Entry 2 of us changes the records a and b, and entry 4 changes a. A record of a watcher is pairs of a key, or "start", and an id.
 func TestWatcher_ChecksRecordedChanges(t *testing.T) {
-	changed := func(key string, seq uint64) recordWrite {
-		return recordWrite{client.Ref{Class: client.ClassCounter, Key: keyPrefix + key}, region.Position{Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: seq}}
+	changed := func(key string, seq uint64) loggedWrite {
+		return loggedWrite{client.Ref{Class: client.ClassCounter, Key: keyPrefix + key}, region.Position{Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: seq}}
 	}
-	writes := []recordWrite{changed("a", 2), changed("b", 2), changed("a", 4)}
+	writes := []loggedWrite{changed("a", 2), changed("b", 2), changed("a", 4)}
 	for record, want := range map[string]string{
 		"start us=0 a us=02 b us=2 a us=4":                  "",
 		"start us=0 a us=02 a us=02 b us=2 b us=2 a us=4":   "",

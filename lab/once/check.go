@@ -12,34 +12,34 @@ import (
 
 // orderResults is the result of placing all orders of the simulated shop, with either atomic or plain batches.
 type orderResults struct {
-	Orders                int           `json:"orders"`
-	Confirmed             int           `json:"confirmed"`
-	Abandoned             int           `json:"left"`       // orders that the simulated customer gave up before confirmation
-	ExampleFailure        string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
-	Retried               int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
-	ConfirmationLatency   trend.Summary `json:"took_s"`     // seconds until an order was confirmed
-	LatencyIfNameReserved trend.Summary `json:"reserved_s"` // confirmation latency, in seconds, of orders blocked by a failed region's name reservation
-	Faults                []outage      `json:"faults"`
-	CountsByRegion        []orderCounts `json:"regions"`
+	Orders                          int           `json:"orders"`
+	Confirmed                       int           `json:"confirmed"`
+	Abandoned                       int           `json:"left"`       // orders that the simulated customer gave up before confirmation
+	ExampleFailure                  string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
+	Retried                         int           `json:"repeated"`   // orders that were attempted more than once, not counting the client library's own retries
+	ConfirmationLatency             trend.Summary `json:"took_s"`     // seconds until an order was confirmed
+	LatencyWhenBlockedByReservation trend.Summary `json:"reserved_s"` // confirmation latency, in seconds, of orders blocked by a failed region's name reservation
+	Faults                          []outage      `json:"faults"`
+	CountsByRegion                  []orderCounts `json:"regions"`
 }
 
 // outage describes one injected fault and the latency of the orders that it blocked.
 type outage struct {
-	Fault                 string        `json:"fault"`
-	Duration              time.Duration `json:"lasted_ns"`
-	LatencyIfNameReserved trend.Summary `json:"reserved_s"`
+	Fault                           string        `json:"fault"`
+	Duration                        time.Duration `json:"lasted_ns"`
+	LatencyWhenBlockedByReservation trend.Summary `json:"reserved_s"`
 }
 
 // orderCounts counts orders by their final state in one region.
 type orderCounts struct {
-	Region            string   `json:"region"`
-	ExactlyOnce       int      `json:"once"`
-	AbsentUnconfirmed int      `json:"absent"` // orders that are absent and were not confirmed
-	Lost              int      `json:"lost"`   // orders that are absent although they were confirmed
-	Duplicated        int      `json:"doubled"`
-	PartiallyApplied  int      `json:"torn"`
-	UnitsSold         int64    `json:"sold"`  // value of the counter that all orders increment
-	ViolationExamples []string `json:"wrong"` // descriptions of the first few incorrect orders
+	Region             string   `json:"region"`
+	AppliedExactlyOnce int      `json:"once"`
+	AbsentUnconfirmed  int      `json:"absent"` // orders that are absent and were not confirmed
+	Lost               int      `json:"lost"`   // orders that are absent although they were confirmed
+	Duplicated         int      `json:"doubled"`
+	PartiallyApplied   int      `json:"torn"`
+	UnitsSold          int64    `json:"sold"`  // value of the counter that all orders increment
+	ViolationExamples  []string `json:"wrong"` // descriptions of the first few incorrect orders
 }
 
 // orderState says which writes of one order are present in a region.
@@ -52,7 +52,7 @@ func (t *orderCounts) add(o order, r orderState) {
 	whole := orderState{true, true, true, true, 1}
 	switch {
 	case r == whole:
-		t.ExactlyOnce++
+		t.AppliedExactlyOnce++
 		return
 	case r == orderState{} && !o.confirmed:
 		t.AbsentUnconfirmed++
@@ -84,7 +84,7 @@ func (s *shop) checkOrders(ctx context.Context) (orderResults, error) {
 		}
 		t := orderCounts{Region: region, UnitsSold: held.counterValue(s.key("sold", 0))}
 		for _, o := range s.orders {
-			t.add(o, s.stateOf(o.number, held))
+			t.add(o, s.stateOfOrder(o.number, held))
 		}
 		found.CountsByRegion = append(found.CountsByRegion, t)
 	}
@@ -100,7 +100,7 @@ func summariseOrders(orders []order) orderResults {
 			found.Abandoned++
 		case !o.confirmed:
 			found.ExampleFailure = fmt.Sprintf("order %d: %v", o.number, o.err)
-		case o.foundNameReserved:
+		case o.blockedByReservation:
 			reserved = append(reserved, o.elapsed.Seconds())
 			fallthrough
 		default:
@@ -110,7 +110,7 @@ func summariseOrders(orders []order) orderResults {
 			found.Retried++
 		}
 	}
-	found.Confirmed, found.ConfirmationLatency, found.LatencyIfNameReserved = len(took), trend.Summarise(took), trend.Summarise(reserved)
+	found.Confirmed, found.ConfirmationLatency, found.LatencyWhenBlockedByReservation = len(took), trend.Summarise(took), trend.Summarise(reserved)
 	return found
 }
 
@@ -128,13 +128,13 @@ func (r recordsByRef) counterValue(key string) (n int64) {
 	return n
 }
 
-func (s *shop) stateOf(n int, held recordsByRef) orderState {
+func (s *shop) stateOfOrder(n int, records recordsByRef) orderState {
 	name := s.key("order", n)
-	handle, _ := held.get(client.ClassHandle, name)
-	_, written := held.get(client.ClassProfile, name)
-	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyerCount))
-	_, full := held.get(client.ClassPrefs, s.key("cart", n))
-	return orderState{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.counterValue(s.key("units", n))}
+	handle, _ := records.get(client.ClassHandle, name)
+	_, written := records.get(client.ClassProfile, name)
+	list, _ := records.get(client.ClassTags, s.key("buyer", n%buyerCount))
+	_, full := records.get(client.ClassPrefs, s.key("cart", n))
+	return orderState{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, records.counterValue(s.key("units", n))}
 }
 
 // listRecords reads the shop's records from region, without failing over to another region.

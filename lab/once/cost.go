@@ -48,7 +48,7 @@ func batchRequest(atomic bool, prefix string, n int, names ...string) request.Re
 		body = fmt.Appendf(body, `{"op":"handle.put","key":%q,"claimant":"user:1"}`+"\n", name)
 	}
 	if atomic {
-		return request.Atomic(body)
+		return request.AtomicBatch(body)
 	}
 	return request.Batch(body)
 }
@@ -61,9 +61,9 @@ type batchSizeCost struct {
 	CPU            [2]time.Duration   `json:"cpu_ns"` // total CPU time of all regions and their databases
 }
 
-// timeBatchSizes measures the cost of plain and atomic batches of 4 and 100 writes, sent one at a time to the first
+// measureBatchSizeCosts measures the cost of plain and atomic batches of 4 and 100 writes, sent one at a time to the first
 // region. The batches claim no unique names. The two kinds take turns in going first.
-func timeBatchSizes(ctx context.Context, w *experiment.World) ([]*batchSizeCost, error) {
+func measureBatchSizeCosts(ctx context.Context, w *experiment.World) ([]*batchSizeCost, error) {
 	costs := []*batchSizeCost{{WritesPerBatch: 4}, {WritesPerBatch: 100}}
 	for _, c := range costs {
 		w.Logf("timing batches of %d lines", c.WritesPerBatch)
@@ -101,9 +101,9 @@ type nameClaimLatency struct {
 	BatchMillis       float64  `json:"batch_ms"` // median latency of an atomic batch that claims one name from every owner region
 }
 
-// timeNameClaims measures the latency of claiming handles (unique names). It covers every combination of a client region
+// measureNameClaimLatencies measures the latency of claiming handles (unique names). It covers every combination of a client region
 // with up to three owner regions, concurrently.
-func timeNameClaims(ctx context.Context, w *experiment.World) (costs []*nameClaimLatency, err error) {
+func measureNameClaimLatencies(ctx context.Context, w *experiment.World) (costs []*nameClaimLatency, err error) {
 	regions := w.Topology.RegionNames()
 	if err := w.AwaitHandleOwners(ctx, regions...); err != nil {
 		return nil, err
@@ -132,8 +132,8 @@ func (c *nameClaimLatency) measureRounds(ctx context.Context, w *experiment.Worl
 		prefix := fmt.Sprintf("cost:%s:%s:%d", c.ClientRegion, strings.Join(c.OwnerRegions, "-"), turn)
 		var names []string
 		for i, owner := range c.OwnerRegions {
-			names = append(names, handleOwnedBy(w, owner, prefix+":batch"))
-			if err := claims[i].timeRequest(w, c.ClientRegion, request.Claim(handleOwnedBy(w, owner, prefix+":claim"), "user:1")); err != nil {
+			names = append(names, uniqueNameOwnedBy(w, owner, prefix+":batch"))
+			if err := claims[i].timeRequest(w, c.ClientRegion, request.Claim(uniqueNameOwnedBy(w, owner, prefix+":claim"), "user:1")); err != nil {
 				return err
 			}
 		}
@@ -145,8 +145,8 @@ func (c *nameClaimLatency) measureRounds(ctx context.Context, w *experiment.Worl
 	return ctx.Err()
 }
 
-// handleOwnedBy returns a handle (unique name) that starts with prefix and falls into a shard of the region owner.
-func handleOwnedBy(w *experiment.World, owner, prefix string) string {
+// uniqueNameOwnedBy returns a handle (unique name) that starts with prefix and falls into a shard of the region owner.
+func uniqueNameOwnedBy(w *experiment.World, owner, prefix string) string {
 	for i := 0; ; i++ {
 		if name := fmt.Sprintf("%s:%d", prefix, i); w.Topology.Handles.Owner(name) == owner {
 			return name

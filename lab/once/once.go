@@ -68,10 +68,10 @@ func run(ctx context.Context, l *experiment.Lab) error {
 // measure runs all parts of the experiment. It measures latencies before injecting faults, because a failover moves
 // handles (unique names) to other regions and would change those latencies.
 func (f *experimentResults) measure(ctx context.Context, w *experiment.World) (err error) {
-	if f.NameClaimLatencies, err = timeNameClaims(ctx, w); err != nil {
+	if f.NameClaimLatencies, err = measureNameClaimLatencies(ctx, w); err != nil {
 		return err
 	}
-	if f.BatchSizeCosts, err = timeBatchSizes(ctx, w); err != nil {
+	if f.BatchSizeCosts, err = measureBatchSizeCosts(ctx, w); err != nil {
 		return err
 	}
 	if f.WithAtomicBatches, err = runOrders(ctx, w, true); err != nil {

@@ -9,12 +9,12 @@ import (
 
 // sound returns findings of which every claim holds: two orders that are whole, and one whose visitor left.
 func sound() *experimentResults {
-	whole := orderCounts{ExactlyOnce: 2, AbsentUnconfirmed: 1, UnitsSold: 2}
+	whole := orderCounts{AppliedExactlyOnce: 2, AbsentUnconfirmed: 1, UnitsSold: 2}
 	return &experimentResults{
 		BatchSizeCosts:     []*batchSizeCost{{WritesPerBatch: 4, Elapsed: [2]latenciesMillis{{2}, {2.1}}, CPU: [2]time.Duration{100, 110}}},
 		NameClaimLatencies: []*nameClaimLatency{{SingleClaimMillis: 80, BatchMillis: 165}},
 		WithAtomicBatches:  orderResults{Orders: 3, Confirmed: 2, Abandoned: 1, CountsByRegion: []orderCounts{whole, whole}},
-		WithPlainBatches:   orderResults{Orders: 3, Confirmed: 2, Abandoned: 1, CountsByRegion: []orderCounts{{ExactlyOnce: 2, PartiallyApplied: 1}}},
+		WithPlainBatches:   orderResults{Orders: 3, Confirmed: 2, Abandoned: 1, CountsByRegion: []orderCounts{{AppliedExactlyOnce: 2, PartiallyApplied: 1}}},
 	}
 }
 

@@ -12,31 +12,31 @@ import (
 )
 
 const (
-	buyerCount      = 1000
-	abandonOneIn    = 20
-	maxAbandonDelay = 300 * time.Millisecond
-	attemptTimeout  = 3 * time.Second // timeout of a plain batch; the client library uses the same for atomic batches
-	giveUpAfter     = time.Minute
+	buyerCount              = 1000
+	ordersPerAbandonedOrder = 20
+	maxAbandonDelay         = 300 * time.Millisecond
+	attemptTimeout          = 3 * time.Second // timeout of a plain batch; the client library uses the same for atomic batches
+	giveUpAfter             = time.Minute
 )
 
 // order is one purchase in the simulated shop, with the outcome that the customer observed.
 type order struct {
-	number            int
-	confirmed         bool
-	abandoned         bool // whether the simulated customer gave up before the order was confirmed
-	attempts          int
-	elapsed           time.Duration
-	foundNameReserved bool  // whether an attempt was refused because an unreachable region had reserved the order's unique name
-	err               error // error of the last attempt
+	number               int
+	confirmed            bool
+	abandoned            bool // whether the simulated customer gave up before the order was confirmed
+	attempts             int
+	elapsed              time.Duration
+	blockedByReservation bool  // whether an attempt was refused because an unreachable region had reserved the order's unique name
+	err                  error // error of the last attempt
 }
 
-func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.keyPrefix, what, n) }
+func (s *shop) key(kind string, n int) string { return fmt.Sprintf("%s%s:%d", s.keyPrefix, kind, n) }
 
 // placeOrder tries the order o in one region after another, until it is confirmed or the simulated customer gives up.
 func (s *shop) placeOrder(ctx context.Context, o *order) {
 	begun, stay := time.Now(), giveUpAfter
 	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.number)))
-	leaves := chance.IntN(abandonOneIn) == 0
+	leaves := chance.IntN(ordersPerAbandonedOrder) == 0
 	if leaves {
 		stay = time.Duration(chance.Int64N(int64(maxAbandonDelay)))
 	}
@@ -95,9 +95,9 @@ func firstError(results []client.Result, err error) error {
 type orderContextKey struct{}
 
 // markIfBlockedByReservation flags the order in ctx if the attempt failed because its unique name was reserved.
-func recordIfNameReserved(ctx context.Context, a client.Attempt) {
+func markIfBlockedByReservation(ctx context.Context, a client.Attempt) {
 	o, placing := ctx.Value(orderContextKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {
-		o.foundNameReserved = true
+		o.blockedByReservation = true
 	}
 }

@@ -20,35 +20,35 @@ func (f *experimentResults) buildRecord(jitter time.Duration) *report.Record {
 		Description: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
-			"One visitor in %d leaves within %v, and repeats nothing from then on.", attemptTimeout, abandonOneIn, maxAbandonDelay),
+			"One visitor in %d leaves within %v, and repeats nothing from then on.", attemptTimeout, ordersPerAbandonedOrder, maxAbandonDelay),
 		Tables: f.orderTables(), RawData: f, AcknowledgedWrites: uint64(6 * (f.WithAtomicBatches.Confirmed + f.WithPlainBatches.Confirmed)),
 	}
 	a, wrong := f.WithAtomicBatches, func(t orderCounts) bool {
-		return t.Duplicated+t.PartiallyApplied+t.Lost > 0 || t.UnitsSold != int64(t.ExactlyOnce)
+		return t.Duplicated+t.PartiallyApplied+t.Lost > 0 || t.UnitsSold != int64(t.AppliedExactlyOnce)
 	}
-	r.AssertionGroup("").InSummary().Assert(a.worstRegion().ExactlyOnce > 0 && !slices.ContainsFunc(a.CountsByRegion, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
-	r.AssertionGroup("").InSummary().AssertTiming(f.WithPlainBatches.worstRegion().Duplicated+f.WithPlainBatches.worstRegion().PartiallyApplied > 0, "without atomic batches some are doubled or torn", "%s", f.WithPlainBatches)
+	r.AssertionGroup("").InSummary().Assert(a.countsOfWorstRegion().AppliedExactlyOnce > 0 && !slices.ContainsFunc(a.CountsByRegion, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
+	r.AssertionGroup("").InSummary().AssertTiming(f.WithPlainBatches.countsOfWorstRegion().Duplicated+f.WithPlainBatches.countsOfWorstRegion().PartiallyApplied > 0, "without atomic batches some are doubled or torn", "%s", f.WithPlainBatches)
 	r.Assert(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
-		cmp.Or(a.ExampleFailure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.LatencyIfNameReserved.Count, a.LatencyIfNameReserved.Max)))
+		cmp.Or(a.ExampleFailure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.LatencyWhenBlockedByReservation.Count, a.LatencyWhenBlockedByReservation.Max)))
 	f.addBatchSizeResults(r)
 	f.addNameClaimResults(r, jitter)
 	r.AssertionGroup("").AssertConverged(f.StateDifference)
 	return r
 }
 
-// worstRegion returns the order counts of the region with the most lost, duplicated or partially applied orders.
-func (o orderResults) worstRegion() orderCounts {
+// countsOfWorstRegion returns the order counts of the region with the most lost, duplicated or partially applied orders.
+func (o orderResults) countsOfWorstRegion() orderCounts {
 	if len(o.CountsByRegion) == 0 {
 		return orderCounts{}
 	}
 	return slices.MinFunc(o.CountsByRegion, func(a, b orderCounts) int {
-		return cmp.Compare(a.ExactlyOnce+a.AbsentUnconfirmed, b.ExactlyOnce+b.AbsentUnconfirmed)
+		return cmp.Compare(a.AppliedExactlyOnce+a.AbsentUnconfirmed, b.AppliedExactlyOnce+b.AbsentUnconfirmed)
 	})
 }
 
 func (o orderResults) String() string {
-	t := o.worstRegion()
-	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Duplicated, t.PartiallyApplied, t.Lost, t.ExactlyOnce, t.UnitsSold)
+	t := o.countsOfWorstRegion()
+	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Duplicated, t.PartiallyApplied, t.Lost, t.AppliedExactlyOnce, t.UnitsSold)
 }
 
 func (f *experimentResults) orderTables() []report.Table {
@@ -63,7 +63,7 @@ func (f *experimentResults) orderTables() []report.Table {
 	for i, o := range []orderResults{f.WithAtomicBatches, f.WithPlainBatches} {
 		run := []string{"atomic", "plain"}[i]
 		for _, t := range o.CountsByRegion {
-			held.Add(run, t.Region, t.ExactlyOnce, t.AbsentUnconfirmed, t.Lost, t.Duplicated, t.PartiallyApplied, t.UnitsSold)
+			held.Add(run, t.Region, t.AppliedExactlyOnce, t.AbsentUnconfirmed, t.Lost, t.Duplicated, t.PartiallyApplied, t.UnitsSold)
 		}
 		observed.Add(run, o.Confirmed, o.Abandoned, o.Retried, formatSeconds(o.ConfirmationLatency.Median), formatSeconds(o.ConfirmationLatency.P99), formatSeconds(o.ConfirmationLatency.Max))
 	}
@@ -76,7 +76,7 @@ func (o orderResults) reservationWaitsTable() report.Table {
 		Header:  []string{"fault", "lasted s", "orders that waited", "p50 s", "longest s"},
 	}
 	for _, a := range o.Faults {
-		t.Add(a.Fault, report.Seconds(a.Duration), a.LatencyIfNameReserved.Count, formatSeconds(a.LatencyIfNameReserved.Median), formatSeconds(a.LatencyIfNameReserved.Max))
+		t.Add(a.Fault, report.Seconds(a.Duration), a.LatencyWhenBlockedByReservation.Count, formatSeconds(a.LatencyWhenBlockedByReservation.Median), formatSeconds(a.LatencyWhenBlockedByReservation.Max))
 	}
 	return t
 }

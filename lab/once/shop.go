@@ -55,7 +55,7 @@ func (s *shop) connectAndFillCarts(ctx context.Context) error {
 		addresses = append(addresses, s.Topology.URLs()[name])
 	}
 	for i := range addresses {
-		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: recordIfNameReserved})
+		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: markIfBlockedByReservation})
 		if err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (s *shop) placeOrdersDuringFault(ctx context.Context, i int, orders []order
 		})
 	}
 	err = all.Wait()
-	away.LatencyIfNameReserved = summariseOrders(orders).LatencyIfNameReserved
+	away.LatencyWhenBlockedByReservation = summariseOrders(orders).LatencyWhenBlockedByReservation
 	s.faults = append(s.faults, away)
 	return err
 }

@@ -24,8 +24,8 @@ regions differ, or if profiles lost none: then there was no conflict.
 
 For example: pangea exp crdt, or pangea exp crdt -short`
 
-// CRDT returns the experiment that shows which of two conflicting writes survive in each class.
-func CRDT() experiment.Experiment {
+// CRDTExperiment returns the experiment that shows which of two conflicting writes survive in each class.
+func CRDTExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "crdt",
 		Usage: "fire the conflicting writes of lww at every class, and show what each keeps",
@@ -42,17 +42,17 @@ func CRDT() experiment.Experiment {
 				classes := workload.MergeableClasses()
 				f, err := runConflictingWrites(ctx, w, conflict.Config{
 					KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
-				}, classes, withoutFault)
+				}, classes, sendWithoutFault)
 				if err != nil {
 					return err
 				}
-				return l.SaveRecord(crdtRecord(f))
+				return l.SaveRecord(buildCRDTReport(f))
 			})
 		},
 	}
 }
 
-func crdtRecord(f *ConflictResults) *report.Record {
+func buildCRDTReport(f *ConflictResults) *report.Record {
 	r := &report.Record{
 		Title: "What every class keeps of conflicting writes",
 		Description: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
@@ -67,23 +67,23 @@ func crdtRecord(f *ConflictResults) *report.Record {
 		classes.Add(o.Config.Class, o.tableCells())
 		o.addAssertions(r.AssertionGroup(o.Config.Class.String() + ": ").ForDataClass(o.Config.Class))
 	}
-	r.Tables = []report.Table{classes, f.sampleTable()}
+	r.Tables = []report.Table{classes, f.examplePairsTable()}
 	f.addAssertions(r.AssertionGroup(""))
 	return r
 }
 
-// sampleRows is the number of conflicting write pairs that the results list individually, as examples.
-const sampleRows = 10
+// examplePairCount is the number of conflicting write pairs that the results list individually, as examples.
+const examplePairCount = 10
 
-// sampleTable lists the first few pairs of conflicting writes. Each row shows which write the last-writer-wins profile
+// examplePairsTable lists the first few pairs of conflicting writes. Each row shows which write the last-writer-wins profile
 // lost, and the final value in each data class.
-func (f *ConflictResults) sampleTable() report.Table {
+func (f *ConflictResults) examplePairsTable() report.Table {
 	t := report.Table{
-		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", sampleRows),
+		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", examplePairCount),
 		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.ClassNames(workload.MergeableClasses())...),
 	}
 	verdicts := f.ByClass[0].Verdicts
-	for i := range verdicts[:min(sampleRows, len(verdicts))] {
+	for i := range verdicts[:min(examplePairCount, len(verdicts))] {
 		v := &verdicts[i]
 		row := []string{v.Pair.Key}
 		for _, side := range v.Pair.Writes {
@@ -111,8 +111,8 @@ func formatLostWrites(v *conflict.PairVerdict) string {
 	return cmp.Or(strings.Join(gone, ", "), "nothing")
 }
 
-// curvePoints is the number of points in each curve of the chart.
-const curvePoints = 100
+// pointsPerCurve is the number of points in each curve of the chart.
+const pointsPerCurve = 100
 
 // chart plots, for each data class, the cumulative number of conflicting write pairs of which one write was lost.
 func (f *ConflictResults) chart() report.Chart {
@@ -124,7 +124,7 @@ func (f *ConflictResults) chart() report.Chart {
 			if n.Verdicts[k].LostAcknowledgedWrite() {
 				lost++
 			}
-			if (k+1)%max(1, len(n.Verdicts)/curvePoints) == 0 {
+			if (k+1)%max(1, len(n.Verdicts)/pointsPerCurve) == 0 {
 				curve.Points = append(curve.Points, report.XY{X: float64(k + 1), Y: float64(lost)})
 			}
 		}

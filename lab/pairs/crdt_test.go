@@ -14,14 +14,14 @@ import (
 func kept() *ConflictResults {
 	f := &ConflictResults{}
 	for _, class := range workload.MergeableClasses() {
-		p := ClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
+		p := DataClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, PairCount: 200, AcknowledgedPairs: 200}, SelfTestPassed: true}
 		for i := range p.PairCount {
 			v := conflict.PairVerdict{RegionValues: []string{"x"}, WriteSurvived: [2]bool{class != workload.Profile, true}}
 			v.Pair.Key, v.Pair.Writes = "k", [2]conflict.ConflictingWrite{{UniqueValue: "us-1"}, {UniqueValue: "eu-1"}}
 			p.Verdicts = append(p.Verdicts, v)
 			if p.Verdicts[i].LostAcknowledgedWrite() {
 				p.PairsWithLostWrite++
-				p.Ledger.LostToConcurrentWrite++
+				p.ReportedOverwrites.LostToConcurrentWrite++
 			}
 		}
 		f.ByClass = append(f.ByClass, p)
@@ -30,11 +30,11 @@ func kept() *ConflictResults {
 }
 
 func TestCRDT_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, crdtRecord(kept()))
+	reporttest.WantFailedClaims(t, buildCRDTReport(kept()))
 	for want, spoil := range map[string]func(*ConflictResults){
 		"profile: all regions agree on every pair, and show nothing twice": func(f *ConflictResults) { f.ByClass[0].FailedVerdicts = make([]conflict.PairVerdict, 1) },
 		"profile: nearly every pair was a conflict, and lost one write": func(f *ConflictResults) {
-			f.ByClass[0].PairsWithLostWrite, f.ByClass[0].Ledger.LostToConcurrentWrite = 180, 180
+			f.ByClass[0].PairsWithLostWrite, f.ByClass[0].ReportedOverwrites.LostToConcurrentWrite = 180, 180
 		},
 		"counter: all regions agree on every pair, and show nothing twice":                          func(f *ConflictResults) { f.ByClass[1].AcknowledgedPairs = 197 },
 		"counter: no write is lost":                                                                 func(f *ConflictResults) { f.ByClass[1].PairsWithLostWrite = 1 },
@@ -46,15 +46,15 @@ func TestCRDT_Claims(t *testing.T) {
 	} {
 		f := kept()
 		spoil(f)
-		reporttest.WantFailedClaims(t, crdtRecord(f), want)
+		reporttest.WantFailedClaims(t, buildCRDTReport(f), want)
 	}
 }
 
 // What profiles lost stands beside what the others kept, pair by pair and as a curve.
 func TestCRDT_ShowsTheDifference(t *testing.T) {
-	r := crdtRecord(kept())
+	r := buildCRDTReport(kept())
 	first := r.Tables[1]
-	if row := strings.Join(first.Rows[0], " "); len(first.Rows) != sampleRows || !strings.Contains(row, "us-1 x x x x x") {
+	if row := strings.Join(first.Rows[0], " "); len(first.Rows) != examplePairCount || !strings.Contains(row, "us-1 x x x x x") {
 		t.Errorf("got %d pairs, the first %q", len(first.Rows), row)
 	}
 	for i, want := range []float64{200, 0, 0, 0, 0} {

@@ -25,9 +25,9 @@ logical clock.
 
 For example: pangea exp lww, or pangea exp lww -short`
 
-// LWW returns the experiment that counts the writes that last-writer-wins loses. Every scenario sends the same pairs,
+// LWWExperiment returns the experiment that counts the writes that last-writer-wins loses. Every scenario sends the same pairs,
 // so differences between scenarios show the effect of the clock.
-func LWW() experiment.Experiment {
+func LWWExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "lww",
 		Usage: "fire conflicting writes at profiles, and count what last-writer-wins loses",
@@ -57,7 +57,7 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 				// With -running, several scenarios share one world, so each needs its own keys.
 				KeyPrefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.ClockSkew, s.GapBetweenWrites, s.CausallyOrdered)),
 				PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate"), SecondWriteDelay: s.GapBetweenWrites, CausallyOrdered: s.CausallyOrdered, WriterRegions: []string{"us", skewedRegion},
-			}, []workload.DataClass{workload.Profile}, withoutFault)
+			}, []workload.DataClass{workload.Profile}, sendWithoutFault)
 			measured = append(measured, s)
 			return err
 		})
@@ -65,7 +65,7 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	return l.SaveRecord(lwwRecord(measured))
+	return l.SaveRecord(buildLWWReport(measured))
 }
 
 // Scenario is one combination of clock mode, clock skew and timing of the two writes, with its result.
@@ -123,18 +123,18 @@ func (s Scenario) adaptTopology(t *topology.Topology) *topology.Topology {
 	return &world
 }
 
-func lwwRecord(scenes []Scenario) *report.Record {
+func buildLWWReport(results []Scenario) *report.Record {
 	r := &report.Record{
 		Title: "What last-writer-wins loses",
 		Description: "Pairs of writes to one profile, from us and eu, each on a key of its own, and at the same moments in every scene. " +
 			"At once: both are sent together. One after the other: the second 25 ms after the first, which was acknowledged before, so that everyone knows which is newer; " +
 			"neither region has received the other's write. After reading the first: the second is made by a client whose region shows the first one. " +
 			"Lost by the ledgers: writes that are gone without having been overwritten by a client that had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
-		RawData: scenes,
+		RawData: results,
 	}
 	t := outcomeTable("", "scene")
 	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
-	for i, s := range scenes {
+	for i, s := range results {
 		o := s.ByClass[0]
 		r.AcknowledgedWrites += o.writeCount()
 		t.Add(s.Name, o.tableCells())
@@ -142,7 +142,7 @@ func lwwRecord(scenes []Scenario) *report.Record {
 		o.addAssertions(of)
 		s.addAssertions(of)
 		s.assertWinningWrite(of.InSummary())
-		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.Ledger.LostWrites())})
+		lost.Points = append(lost.Points, report.XY{X: float64(i + 1), Y: float64(o.ReportedOverwrites.LostWrites())})
 		older.Points = append(older.Points, report.XY{X: float64(i + 1), Y: float64(o.OlderWriteWins)})
 	}
 	r.Tables = []report.Table{t}
@@ -154,7 +154,7 @@ func lwwRecord(scenes []Scenario) *report.Record {
 func (s Scenario) assertWinningWrite(of report.AssertionGroup) {
 	switch o := s.ByClass[0]; {
 	case s.CausallyOrdered && s.ClockMode == "hlc":
-		of.Assert(o.OlderWriteWins == 0 && o.Ledger.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
+		of.Assert(o.OlderWriteWins == 0 && o.ReportedOverwrites.LostWrites() == 0 && o.SequentialPairs > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWriteWins, o.SequentialPairs)
 	case s.ClockSkew != 0:
 		of.AssertTiming(o.OlderWriteWins > 0, "some older writes beat newer ones", "%d of %d", o.OlderWriteWins, o.SequentialPairs)
 	case s.GapBetweenWrites > 0:

@@ -10,18 +10,18 @@ import (
 
 // sound is what a scene leads to if everything is as it should be.
 func sound(s Scenario) Scenario {
-	o := ClassOutcome{
-		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, CausallyOrdered: s.CausallyOrdered}, PairCount: 100, AcknowledgedPairs: 100, PairsWithLostWrite: 100, SequentialPairs: 90},
-		Ledger:         conflict.OverwriteCounts{LostToConcurrentWrite: 100},
-		SelfTestPassed: true,
+	o := DataClassOutcome{
+		Report:             &conflict.Report{Config: conflict.Config{Class: workload.Profile, CausallyOrdered: s.CausallyOrdered}, PairCount: 100, AcknowledgedPairs: 100, PairsWithLostWrite: 100, SequentialPairs: 90},
+		ReportedOverwrites: conflict.OverwriteCounts{LostToConcurrentWrite: 100},
+		SelfTestPassed:     true,
 	}
 	switch {
 	case s.CausallyOrdered && s.ClockMode == "hlc":
-		o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 100}
+		o.ReportedOverwrites = conflict.OverwriteCounts{CausallySuperseded: 100}
 	case s.ClockSkew != 0:
 		o.OlderWriteWins = 45
 	}
-	s.ConflictResults = &ConflictResults{ByClass: []ClassOutcome{o}}
+	s.ConflictResults = &ConflictResults{ByClass: []DataClassOutcome{o}}
 	return s
 }
 
@@ -30,7 +30,7 @@ func TestLWW_SoundScenesHold(t *testing.T) {
 	for _, s := range scenarios() {
 		all = append(all, sound(s))
 	}
-	reporttest.WantFailedClaims(t, lwwRecord(all))
+	reporttest.WantFailedClaims(t, buildLWWReport(all))
 }
 
 func TestLWW_Claims(t *testing.T) {
@@ -39,25 +39,27 @@ func TestLWW_Claims(t *testing.T) {
 	for _, test := range []struct {
 		scene Scenario
 		want  string
-		spoil func(*ClassOutcome)
+		spoil func(*DataClassOutcome)
 	}{
-		{atOnce, same, func(o *ClassOutcome) { o.FailedVerdicts = make([]conflict.PairVerdict, 1) }},
-		{atOnce, same, func(o *ClassOutcome) { o.AcknowledgedPairs = 98 }},
-		{atOnce, recorded, func(o *ClassOutcome) { o.PairsWithLostWrite-- }},
-		{atOnce, recorded, func(o *ClassOutcome) { o.Ledger.CausallySuperseded++ }},
-		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *ClassOutcome) {
-			o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 6, LostToConcurrentWrite: 94}
+		{atOnce, same, func(o *DataClassOutcome) { o.FailedVerdicts = make([]conflict.PairVerdict, 1) }},
+		{atOnce, same, func(o *DataClassOutcome) { o.AcknowledgedPairs = 98 }},
+		{atOnce, recorded, func(o *DataClassOutcome) { o.PairsWithLostWrite-- }},
+		{atOnce, recorded, func(o *DataClassOutcome) { o.ReportedOverwrites.CausallySuperseded++ }},
+		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *DataClassOutcome) {
+			o.ReportedOverwrites = conflict.OverwriteCounts{CausallySuperseded: 6, LostToConcurrentWrite: 94}
 		}},
-		{atOnce, "a loss that was planted in each class is found", func(o *ClassOutcome) { o.SelfTestPassed = false }},
-		{after, "no older write beats a newer one", func(o *ClassOutcome) { o.OlderWriteWins = 1 }},
-		{after, "no older write beats a newer one", func(o *ClassOutcome) { o.SequentialPairs = 0 }},
-		{skewed, "some older writes beat newer ones", func(o *ClassOutcome) { o.OlderWriteWins = 0 }},
-		{seen, "the causally later write wins", func(o *ClassOutcome) { o.OlderWriteWins = 1 }},
-		{seen, "the causally later write wins", func(o *ClassOutcome) { o.Ledger = conflict.OverwriteCounts{CausallySuperseded: 99, LostToClockSkew: 1} }},
+		{atOnce, "a loss that was planted in each class is found", func(o *DataClassOutcome) { o.SelfTestPassed = false }},
+		{after, "no older write beats a newer one", func(o *DataClassOutcome) { o.OlderWriteWins = 1 }},
+		{after, "no older write beats a newer one", func(o *DataClassOutcome) { o.SequentialPairs = 0 }},
+		{skewed, "some older writes beat newer ones", func(o *DataClassOutcome) { o.OlderWriteWins = 0 }},
+		{seen, "the causally later write wins", func(o *DataClassOutcome) { o.OlderWriteWins = 1 }},
+		{seen, "the causally later write wins", func(o *DataClassOutcome) {
+			o.ReportedOverwrites = conflict.OverwriteCounts{CausallySuperseded: 99, LostToClockSkew: 1}
+		}},
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.ByClass[0])
-		reporttest.WantFailedClaims(t, lwwRecord([]Scenario{s}), test.scene.Name+": "+test.want)
+		reporttest.WantFailedClaims(t, buildLWWReport([]Scenario{s}), test.scene.Name+": "+test.want)
 	}
 }
 
@@ -65,14 +67,14 @@ func TestLWW_Claims(t *testing.T) {
 func TestLWW_UnknownOutcomesMayBeInTheLedgerOrNot(t *testing.T) {
 	s := sound(scenarios()[0])
 	s.ByClass[0].UnknownOutcomeWrites, s.ByClass[0].PairsWithLostWrite = 1, 99
-	reporttest.WantFailedClaims(t, lwwRecord([]Scenario{s}))
+	reporttest.WantFailedClaims(t, buildLWWReport([]Scenario{s}))
 }
 
 // nothing is a finding of what was not measured.
 func nothing(classes ...workload.DataClass) *ConflictResults {
 	f := &ConflictResults{StateDifference: "?"}
 	for _, class := range classes {
-		f.ByClass = append(f.ByClass, ClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}}})
+		f.ByClass = append(f.ByClass, DataClassOutcome{Report: &conflict.Report{Config: conflict.Config{Class: class}}})
 	}
 	return f
 }
@@ -80,10 +82,10 @@ func nothing(classes ...workload.DataClass) *ConflictResults {
 func TestRecords_OfNothingHoldNothing(t *testing.T) {
 	for _, s := range scenarios() {
 		s.ConflictResults = nothing(workload.Profile)
-		reporttest.WantAllClaimsFailed(t, lwwRecord([]Scenario{s}))
+		reporttest.WantAllClaimsFailed(t, buildLWWReport([]Scenario{s}))
 	}
-	reporttest.WantAllClaimsFailed(t, crdtRecord(nothing(workload.MergeableClasses()...)))
+	reporttest.WantAllClaimsFailed(t, buildCRDTReport(nothing(workload.MergeableClasses()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.WantAllClaimsFailed(t, partitionRecord([]*PartitionResult{{RelayEnabled: relay, ConflictResults: nothing(workload.MergeableClasses()...)}}, silence))
+		reporttest.WantAllClaimsFailed(t, buildPartitionReport([]*PartitionResult{{RelayEnabled: relay, ConflictResults: nothing(workload.MergeableClasses()...)}}, silence))
 	}
 }

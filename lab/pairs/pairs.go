@@ -28,20 +28,20 @@ import (
 // ConflictResults holds the results of sending the same pairs of conflicting writes (same keys, regions and timing) to several
 // data classes.
 type ConflictResults struct {
-	ByClass         []ClassOutcome `json:"pairs"`
-	StateDifference string         `json:"difference"` // how the regions' final states differ; empty if they are equal
+	ByClass         []DataClassOutcome `json:"pairs"`
+	StateDifference string             `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// ClassOutcome holds the results of the conflicting writes to one data class.
-type ClassOutcome struct {
+// DataClassOutcome holds the results of the conflicting writes to one data class.
+type DataClassOutcome struct {
 	*conflict.Report
-	Ledger         conflict.OverwriteCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
-	SelfTestPassed bool                     `json:"planted"` // whether the checker detected a deliberately lost write
+	ReportedOverwrites conflict.OverwriteCounts `json:"booked"`  // overwritten writes, according to the regions' own accounting (their ledgers)
+	SelfTestPassed     bool                     `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
 // runConflictingWrites sends pairs of conflicting writes to the given data classes, and checks which writes survive.
 // wrapSend must call send, and may inject a fault around that call.
-func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, during func(send func()) error) (*ConflictResults, error) {
+func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.DataClass, wrapSend func(send func()) error) (*ConflictResults, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.RegionEndpoints(w.Topology)
 	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))
 	for i, class := range classes {
@@ -53,7 +53,7 @@ func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict
 		defer run.Close()
 		runs[i] = run
 	}
-	err := during(func() {
+	err := wrapSend(func() {
 		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.PairCount)/cfg.PairsPerSecond*float64(time.Second)))()
 		var firing sync.WaitGroup
 		for i, run := range runs {
@@ -64,7 +64,7 @@ func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict
 	if err != nil {
 		return nil, err
 	}
-	f := &ConflictResults{StateDifference: w.StateDifference(ctx), ByClass: make([]ClassOutcome, len(runs))}
+	f := &ConflictResults{StateDifference: w.StateDifference(ctx), ByClass: make([]DataClassOutcome, len(runs))}
 	for i, run := range runs {
 		if err := f.ByClass[i].check(ctx, run, shots[i]); err != nil {
 			return nil, err
@@ -73,38 +73,38 @@ func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict
 	return f, nil
 }
 
-func (o *ClassOutcome) check(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
-	if o.Report, err = run.Check(ctx, shots); err != nil {
+func (o *DataClassOutcome) check(ctx context.Context, run *conflict.Runner, sentPairs []conflict.SentPair) (err error) {
+	if o.Report, err = run.Check(ctx, sentPairs); err != nil {
 		return err
 	}
-	if o.Ledger, err = run.OverwritesSinceStart(); err != nil {
+	if o.ReportedOverwrites, err = run.OverwritesSinceStart(); err != nil {
 		return err
 	}
 	o.SelfTestPassed, err = run.SelfTest(ctx)
 	return err
 }
 
-// withoutFault calls send without injecting a fault.
-func withoutFault(send func()) error {
+// sendWithoutFault calls send without injecting a fault.
+func sendWithoutFault(send func()) error {
 	send()
 	return nil
 }
 
 // writeCount returns the number of writes sent, excluding those with an unknown outcome.
-func (o ClassOutcome) writeCount() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
+func (o DataClassOutcome) writeCount() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
 
-// outcomeTable returns an empty table with the given leading columns, followed by those of ClassOutcome.tableCells.
+// outcomeTable returns an empty table with the given leading columns, followed by those of DataClassOutcome.tableCells.
 func outcomeTable(caption string, columns ...string) report.Table {
 	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "lost by the ledgers", "of these by clock skew", "no response", "differ")}
 }
 
 // tableCells returns the outcome as cells for an outcomeTable.
-func (o ClassOutcome) tableCells() []any {
-	return []any{o.PairCount, o.AcknowledgedPairs, o.PairsWithLostWrite, o.OlderWriteWins, o.Ledger.LostWrites(), o.Ledger.LostToClockSkew, o.UnknownOutcomeWrites, len(o.FailedVerdicts)}
+func (o DataClassOutcome) tableCells() []any {
+	return []any{o.PairCount, o.AcknowledgedPairs, o.PairsWithLostWrite, o.OlderWriteWins, o.ReportedOverwrites.LostWrites(), o.ReportedOverwrites.LostToClockSkew, o.UnknownOutcomeWrites, len(o.FailedVerdicts)}
 }
 
 // addAssertions asserts that all regions agree on every key, and that the data class lost no write that it must preserve.
-func (o ClassOutcome) addAssertions(of report.AssertionGroup) {
+func (o DataClassOutcome) addAssertions(of report.AssertionGroup) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
@@ -114,8 +114,8 @@ func (o ClassOutcome) addAssertions(of report.AssertionGroup) {
 		of.Assert(o.PairsWithLostWrite == 0 && o.AcknowledgedPairs > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.PairsWithLostWrite, o.PairCount, o.UnknownOutcomeWrites)
 		return
 	}
-	lost, gone := o.Ledger.LostWrites(), int64(o.PairsWithLostWrite)
-	recorded := lost + o.Ledger.CausallySuperseded
+	lost, gone := o.ReportedOverwrites.LostWrites(), int64(o.PairsWithLostWrite)
+	recorded := lost + o.ReportedOverwrites.CausallySuperseded
 	of.Assert(o.PairCount > 0 && max(recorded-gone, gone-recorded) <= int64(o.UnknownOutcomeWrites), "the ledgers count each overwritten write once", "%d counted, %d gone", recorded, gone)
 	if !o.Config.CausallyOrdered {
 		of.AssertTiming(o.AcknowledgedPairs > 0 && lost*100 >= int64(o.AcknowledgedPairs)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.AcknowledgedPairs)

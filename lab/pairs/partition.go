@@ -26,9 +26,9 @@ what profiles lost, or if it takes more than 3 s.
 
 For example: pangea exp partition, or pangea exp partition -short`
 
-// Partition returns the experiment that cuts the link between the regions "us" and "eu" while both accept writes to the
+// PartitionExperiment returns the experiment that cuts the link between the regions "us" and "eu" while both accept writes to the
 // same keys, and then heals it.
-func Partition() experiment.Experiment {
+func PartitionExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "partition",
 		Usage: "cut us and eu apart under conflicting writes, heal, and measure how they converge",
@@ -47,7 +47,7 @@ func Partition() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.SaveRecord(partitionRecord(findings, l.BaseTopology().Relay.AfterUnreachableFor))
+			return l.SaveRecord(buildPartitionReport(findings, l.BaseTopology().Relay.AfterUnreachableFor))
 		},
 	}
 }
@@ -80,12 +80,12 @@ func measurePartition(ctx context.Context, w *experiment.World) (f *PartitionRes
 	w.Logf("%s and %s are cut off from each other for %v, relay %t", partitionedRegions[0], partitionedRegions[1], f.Duration, f.RelayEnabled)
 	f.ConflictResults, err = runConflictingWrites(ctx, w, conflict.Config{
 		KeyPrefix: keyPrefix(w, "split"), PairsPerSecond: rate, PairCount: max(1, int(rate*f.Duration.Seconds())), WriterRegions: partitionedRegions[:],
-	}, classes, func(send func()) error { return f.partitionDuring(ctx, w, send) })
+	}, classes, func(send func()) error { return f.sendDuringPartition(ctx, w, send) })
 	return f, err
 }
 
-// partitionDuring partitions the two sides, calls send, heals the link, and waits for replication.
-func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.World, send func()) error {
+// sendDuringPartition partitions the two sides, calls send, heals the link, and waits for replication.
+func (f *PartitionResult) sendDuringPartition(ctx context.Context, w *experiment.World, send func()) error {
 	before, err := readVectors(w)
 	if err != nil {
 		return err
@@ -139,19 +139,19 @@ func (a appliedVectors) backlog(side int) uint64 {
 // maxConvergenceTime is how long replication may take to finish after the link heals.
 const maxConvergenceTime = 3 * time.Second
 
-// partitionRecord returns the result record of the partition experiment. relayAfter is how long a region must be
+// buildPartitionReport returns the result record of the partition experiment. relayAfter is how long a region must be
 // unreachable before a third region relays its log.
-func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.Record {
+func buildPartitionReport(results []*PartitionResult, relayAfter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",
 		Description: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
 			"Without the relay neither receives the other's writes before the heal; with it, ap passes their logs on. " +
 			"Behind: what each lacked of the other's log at the heal. Converged: from the heal until every region had all that any had.",
-		RawData: cuts,
+		RawData: results,
 	}
 	times := report.Table{Header: []string{"relay", "cut", "us lacks of eu", "eu lacks of us", "which is about", "converged after s"}}
 	classes := outcomeTable("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
-	for _, f := range cuts {
+	for _, f := range results {
 		relay := report.OnOff(f.RelayEnabled)
 		times.Add(relay, f.Duration, f.Backlog[0], f.Backlog[1], f.formatBacklogAge(), report.Seconds(f.ConvergenceTime))
 		for _, o := range f.ByClass {

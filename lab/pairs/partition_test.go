@@ -25,17 +25,19 @@ func cut(relay bool) *PartitionResult {
 	return f
 }
 
-func one(f *PartitionResult) *report.Record { return partitionRecord([]*PartitionResult{f}, silence) }
+func one(f *PartitionResult) *report.Record {
+	return buildPartitionReport([]*PartitionResult{f}, silence)
+}
 
 func TestPartition_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, partitionRecord([]*PartitionResult{cut(false), cut(true)}, silence))
+	reporttest.WantFailedClaims(t, buildPartitionReport([]*PartitionResult{cut(false), cut(true)}, silence))
 	for _, test := range []struct {
 		relay bool
 		want  string
 		spoil func(*PartitionResult)
 	}{
 		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.ByClass[0].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
-		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.ByClass[0].Ledger.LostToConcurrentWrite-- }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.ByClass[0].ReportedOverwrites.LostToConcurrentWrite-- }},
 		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.ByClass[1].PairsWithLostWrite = 1 }},
 		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.ByClass[2].FailedVerdicts = make([]conflict.PairVerdict, 1) }},
 		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.ByClass[3].AcknowledgedPairs-- }},

@@ -67,12 +67,12 @@ var ErrErasureOverdue = errors.New("an erasure is not done")
 const pollInterval = 300 * time.Millisecond
 
 // AwaitErasures polls the regions until all erasures have finished. It calls onDone with the newly erased persons.
-func AwaitErasures(ctx context.Context, regions []*client.Client, orders []*Erasure, within time.Duration, done func(persons []int) error) error {
-	ended := make(chan int, len(orders))
+func AwaitErasures(ctx context.Context, regions []*client.Client, erasures []*Erasure, timeout time.Duration, onDone func(persons []int) error) error {
+	ended := make(chan int, len(erasures))
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
 		defer close(ended)
-		return pollUntilDone(ctx, regions, slices.Clone(orders), within, ended)
+		return pollUntilDone(ctx, regions, slices.Clone(erasures), timeout, ended)
 	})
 	both.Go(func() error {
 		for first := range ended {
@@ -80,7 +80,7 @@ func AwaitErasures(ctx context.Context, regions []*client.Client, orders []*Eras
 			for len(ended) > 0 {
 				persons = append(persons, <-ended)
 			}
-			if err := done(persons); err != nil {
+			if err := onDone(persons); err != nil {
 				return err
 			}
 		}
@@ -89,12 +89,12 @@ func AwaitErasures(ctx context.Context, regions []*client.Client, orders []*Eras
 	return both.Wait()
 }
 
-func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Erasure, within time.Duration, ended chan<- int) error {
+func pollUntilDone(ctx context.Context, regions []*client.Client, pending []*Erasure, timeout time.Duration, erasedPersons chan<- int) error {
 	turn, why := 0, ""
-	err := experiment.PollUntil(ctx, within, pollInterval, func() (bool, error) {
+	err := experiment.PollUntil(ctx, timeout, pollInterval, func() (bool, error) {
 		turn++
 		var persons []int
-		open = slices.DeleteFunc(open, func(o *Erasure) bool {
+		pending = slices.DeleteFunc(pending, func(o *Erasure) bool {
 			if waits := o.pollStatus(regions[turn%len(regions)]); waits != "" {
 				why = waits
 				return false
@@ -103,12 +103,12 @@ func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Erasur
 			return true
 		})
 		for _, person := range persons {
-			ended <- person
+			erasedPersons <- person
 		}
-		return len(open) == 0, nil
+		return len(pending) == 0, nil
 	})
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w after %v: %s", ErrErasureOverdue, within, why)
+		return fmt.Errorf("%w after %v: %s", ErrErasureOverdue, timeout, why)
 	}
 	return err
 }

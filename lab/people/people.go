@@ -50,7 +50,7 @@ type dataItem struct {
 const (
 	keyPrefixItemIndex = iota
 	cartKeyItemIndex
-	lateWriteItemIndex
+	postErasureItemIndex
 )
 
 // conflictItemName is the name of the data items that several regions write to one key concurrently.
@@ -60,39 +60,39 @@ func dataItems() []dataItem {
 	type all = []request.Request
 	rival := dataItem{conflictItemName, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
 	return []dataItem{
-		keyPrefixItemIndex: {"the prefix", false, nil},
-		cartKeyItemIndex:   {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cartKey(m), "book")} }},
-		lateWriteItemIndex: {"a late write", false, nil},
+		keyPrefixItemIndex:   {"the prefix", false, nil},
+		cartKeyItemIndex:     {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cartKey(m), "book")} }},
+		postErasureItemIndex: {"a late write", false, nil},
 		rival, rival, rival,
 		{"a profile", true, func(p, m string) all { return all{request.PutProfile(p+"profile", quoted(m))} }},
-		{"a counter", true, func(p, m string) all { return all{request.Add(p+m, 1)} }},
+		{"a counter", true, func(p, m string) all { return all{request.AddToCounter(p+m, 1)} }},
 		{"a tag", true, func(p, m string) all { return all{request.AddTag(p+"tags", m)} }},
 		{"a field of prefs", true, func(p, m string) all { return all{request.PatchPrefs(p+"prefs", jsonObjectWithField(m))} }},
 		{"a text", true, func(p, m string) all { return all{request.Splice(p+"text", request.Edit{At: request.End, Insert: m})} }},
-		{"a name that the person holds", true, func(p, m string) all { return all{request.Claim("name-"+m, claimantForPrefix(p))} }},
+		{"a name that the person holds", true, func(p, m string) all { return all{request.Claim("name-"+m, userIDFromKeyPrefix(p))} }},
 		{"a name under the prefix", true, func(p, m string) all { return all{request.Claim(p+m, "shop")} }},
 		{"a released name", false, func(p, m string) all {
-			return all{request.Claim("name-"+m, claimantForPrefix(p)), request.Release("name-"+m, claimantForPrefix(p))}
+			return all{request.Claim("name-"+m, userIDFromKeyPrefix(p)), request.Release("name-"+m, userIDFromKeyPrefix(p))}
 		}},
 		{"a removed tag", false, func(p, m string) all { return all{request.AddTag(p+"tags", m), request.RemoveTag(p+"tags", m)} }},
 		{"a deleted part of a text", false, func(p, m string) all {
 			return all{request.Splice(p+"draft", request.Edit{Insert: m}), request.Splice(p+"draft", request.Edit{Delete: len(m)})}
 		}},
 		{"an idempotency key", false, func(p, m string) all {
-			r := request.Add(p+"visits", 1)
+			r := request.AddToCounter(p+"visits", 1)
 			r.IdempotencyKey = m
 			return all{r}
 		}},
 	}
 }
 
-func quoted(text string) []byte              { return fmt.Appendf(nil, "%q", text) }
-func jsonObjectWithField(name string) []byte { return fmt.Appendf(nil, "{%q:%[1]q}", name) }
-func cartKey(marker string) string           { return "cart:" + marker }
-func claimantForPrefix(prefix string) string { return prefix[:len(prefix)-1] }
+func quoted(text string) []byte                { return fmt.Appendf(nil, "%q", text) }
+func jsonObjectWithField(name string) []byte   { return fmt.Appendf(nil, "{%q:%[1]q}", name) }
+func cartKey(marker string) string             { return "cart:" + marker }
+func userIDFromKeyPrefix(prefix string) string { return prefix[:len(prefix)-1] }
 
-func (p *People) marker(person, thing int) string {
-	return p.markerPrefix.Marker(person*markersPerPerson + thing)
+func (p *People) marker(person, itemIndex int) string {
+	return p.markerPrefix.Marker(person*markersPerPerson + itemIndex)
 }
 
 func (p *People) keyPrefix(person int) string {
@@ -159,16 +159,16 @@ func (p *People) send(to *client.Client, ack string, requests []request.Request)
 
 // WriteAfterErasure writes to existing and new records of person, like a device that is unaware of the erasure. It returns the
 // number of acknowledged writes.
-func (p *People) WriteAfterErasure(person int, to *client.Client) (taken int) {
-	prefix, m := p.keyPrefix(person), p.marker(person, lateWriteItemIndex)
+func (p *People) WriteAfterErasure(person int, to *client.Client) (acknowledged int) {
+	prefix, m := p.keyPrefix(person), p.marker(person, postErasureItemIndex)
 	for _, r := range []request.Request{
-		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", jsonObjectWithField(m)), request.Add(prefix+m, 1),
+		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", jsonObjectWithField(m)), request.AddToCounter(prefix+m, 1),
 		request.AddTag(cartKey(p.marker(person, cartKeyItemIndex)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
 	} {
 		if _, err := to.Call(r); err != nil {
 			break
 		}
-		taken++
+		acknowledged++
 	}
-	return taken
+	return acknowledged
 }

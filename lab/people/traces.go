@@ -43,8 +43,8 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (FoundMarkers,
 	var all errgroup.Group
 	for _, name := range w.Topology.RegionNames() {
 		in := map[string]search.MarkerSet{}
-		for _, place := range SearchLocations() {
-			in[place] = search.MarkerSet{}
+		for _, location := range SearchLocations() {
+			in[location] = search.MarkerSet{}
 		}
 		traces[name] = in
 		all.Go(func() error {
@@ -87,7 +87,7 @@ func (p *People) searchPeerEndpoints(w *experiment.World, region string, in map[
 	if len(peers) == 0 {
 		return nil
 	}
-	return errors.Join(p.markerPrefix.SearchLogs(w.Regions[region], in[InServedLog]), p.markerPrefix.SearchHTTPResponses(w.Regions[region], in[InServedSnapshot], "/snapshot?for="+peers[0]))
+	return errors.Join(p.markerPrefix.SearchReplicationLogs(w.Regions[region], in[InServedLog]), p.markerPrefix.SearchHTTPResponses(w.Regions[region], in[InServedSnapshot], "/snapshot?for="+peers[0]))
 }
 
 // ForPersons returns the subset of the found marker strings that belong to the given persons.
@@ -95,11 +95,11 @@ func (t FoundMarkers) ForPersons(persons []int) FoundMarkers {
 	some := FoundMarkers{}
 	for region, places := range t {
 		some[region] = map[string]search.MarkerSet{}
-		for place, found := range places {
-			some[region][place] = search.MarkerSet{}
+		for location, found := range places {
+			some[region][location] = search.MarkerSet{}
 			for number := range found {
 				if slices.Contains(persons, number/markersPerPerson) {
-					some[region][place][number] = true
+					some[region][location][number] = true
 				}
 			}
 		}
@@ -108,9 +108,9 @@ func (t FoundMarkers) ForPersons(persons []int) FoundMarkers {
 }
 
 // Count returns the number of marker strings found in the given storage location, summed over all regions.
-func (t FoundMarkers) Count(place string) (n int) {
+func (t FoundMarkers) Count(location string) (n int) {
 	for _, places := range t {
-		n += len(places[place])
+		n += len(places[location])
 	}
 	return n
 }
@@ -119,9 +119,9 @@ func (t FoundMarkers) Count(place string) (n int) {
 // lines are sorted.
 func (p *People) DescribeMarkers(t FoundMarkers) (list []string) {
 	for region, places := range t {
-		for place, found := range places {
+		for location, found := range places {
 			for number := range found {
-				list = append(list, p.describeMarker(region, place, number))
+				list = append(list, p.describeMarker(region, location, number))
 			}
 		}
 	}
@@ -131,7 +131,7 @@ func (p *People) DescribeMarkers(t FoundMarkers) (list []string) {
 
 // MissingMarkers lists the persons' acknowledged data that some region lacks in the given storage location. It also
 // returns the number of items expected.
-func (p *People) MissingMarkers(t FoundMarkers, place string, persons []int) (missing []string, sought int) {
+func (p *People) MissingMarkers(t FoundMarkers, location string, persons []int) (missing []string, expectedCount int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for region, places := range t {
@@ -140,21 +140,21 @@ func (p *People) MissingMarkers(t FoundMarkers, place string, persons []int) (mi
 				if !p.acknowledgedMarkers[number] {
 					continue
 				}
-				if sought++; !places[place][number] {
-					missing = append(missing, p.describeMarker(region, place, number))
+				if expectedCount++; !places[location][number] {
+					missing = append(missing, p.describeMarker(region, location, number))
 				}
 			}
 		}
 	}
 	slices.Sort(missing)
-	return missing, sought
+	return missing, expectedCount
 }
 
-func (p *People) describeMarker(region, place string, number int) string {
-	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.items[number%markersPerPerson].name, number/markersPerPerson, p.markerPrefix.Marker(number))
+func (p *People) describeMarker(region, location string, number int) string {
+	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, location, p.items[number%markersPerPerson].name, number/markersPerPerson, p.markerPrefix.Marker(number))
 }
 
-// Summarize returns the length of list and its first six elements as one line.
-func Summarize(list []string) string {
+// SummarizeList returns the length of list and its first six elements as one line.
+func SummarizeList(list []string) string {
 	return strings.Join(append([]string{fmt.Sprintf("%d markers", len(list))}, list[:min(len(list), 6)]...), "; ")
 }

@@ -123,10 +123,10 @@ type benchmark struct {
 }
 
 // compare finds the best client count and rate for each system, and then measures all rounds.
-func (t *benchmark) compare(ctx context.Context, rows int, systems ...systemUnderTest) error {
+func (t *benchmark) compare(ctx context.Context, rowsPerRequest int, systems ...systemUnderTest) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {
-		best, err := t.findBestLoad(ctx, s, rows)
+		best, err := t.findBestLoad(ctx, s, rowsPerRequest)
 		if err != nil {
 			return fmt.Errorf("look for the best client count: %w", err)
 		}
@@ -134,7 +134,7 @@ func (t *benchmark) compare(ctx context.Context, rows int, systems ...systemUnde
 	}
 	for round := 1; round <= t.results.RoundCount; round++ {
 		for _, s := range systems {
-			t.Logf("round %d of %d, %s: %s starts", round, t.results.RoundCount, batchSizeCaption(rows), s.name)
+			t.Logf("round %d of %d, %s: %s starts", round, t.results.RoundCount, batchSizeCaption(rowsPerRequest), s.name)
 			if err := t.findSustainedRate(ctx, s, loads[s.name], round); err != nil {
 				return fmt.Errorf("round %d: %w", round, err)
 			}
@@ -147,8 +147,8 @@ func (t *benchmark) compare(ctx context.Context, rows int, systems ...systemUnde
 const (
 	// maxAttempts limits how often a system is measured in one round, at decreasing rates, until its lag stops growing.
 	maxAttempts = 6
-	// slowdownFactor multiplies the rate after an attempt in which the system did not keep up.
-	slowdownFactor = 0.9
+	// retryRateFactor multiplies the rate after an attempt in which the system did not keep up.
+	retryRateFactor = 0.9
 )
 
 // findSustainedRate measures new instances of the system s at decreasing rates until replication keeps up. The initial
@@ -171,7 +171,7 @@ func (t *benchmark) findSustainedRate(ctx context.Context, s systemUnderTest, l 
 		if m.replicationKeptUp() {
 			break
 		}
-		l.Rate = m.AchievedRate * slowdownFactor
+		l.Rate = m.AchievedRate * retryRateFactor
 	}
 	return nil
 }

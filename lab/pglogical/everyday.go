@@ -88,9 +88,9 @@ func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r run
 
 // sendTimedWrites sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
 // -1 if the write failed.
-func (t *benchmark) sendTimedWrites(ctx context.Context, r runningSystem, rate float64, lasts time.Duration) ([]time.Duration, error) {
+func (t *benchmark) sendTimedWrites(ctx context.Context, r runningSystem, rate float64, duration time.Duration) ([]time.Duration, error) {
 	regions, keys := t.BaseTopology().RegionNames(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.ZipfExponent, 1, load.DefaultKeyCount-1)
-	took := make([]time.Duration, int(rate*lasts.Seconds()))
+	took := make([]time.Duration, int(rate*duration.Seconds()))
 	var sending sync.WaitGroup
 	begun := time.Now()
 	for i := range took {
@@ -109,8 +109,8 @@ func (t *benchmark) sendTimedWrites(ctx context.Context, r runningSystem, rate f
 	return took, ctx.Err()
 }
 
-// maxRatiosToBaseline limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
-var maxRatiosToBaseline = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
+// maxCostRatiosByRate limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
+var maxCostRatiosByRate = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
 
 // typicalRatesTable returns the table of results at the typicalWriteRates. It also adds assertions about CPU time and latency
 // to the result record r.
@@ -132,10 +132,10 @@ func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 			}
 		}
 		of.AssertTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
-		if most := maxRatiosToBaseline[rate].cpu; most > 0 {
+		if most := maxCostRatiosByRate[rate].cpu; most > 0 {
 			of.AssertTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
 		}
-		if most := maxRatiosToBaseline[rate].p99; most > 0 {
+		if most := maxCostRatiosByRate[rate].p99; most > 0 {
 			of.AssertTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 )
 
 // install finds a Postgres with pglogical and pgbench, and installs what is missing.
-func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
-	bin, err := postgres.EnsureInstalled(ctx, say)
+func install(ctx context.Context, logProgress func(string)) (postgres.Binaries, error) {
+	bin, err := postgres.EnsureInstalled(ctx, logProgress)
 	if err != nil {
 		return bin, err
 	}
@@ -25,7 +25,7 @@ func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
 	if checkInstalled(bin) == nil {
 		return bin, nil
 	}
-	say("installing pglogical with apt-get")
+	logProgress("installing pglogical with apt-get")
 	if err := apt.Install(ctx, fmt.Sprintf("postgresql-%d-pglogical", bin.Version)); err != nil {
 		return bin, err
 	}

@@ -34,13 +34,13 @@ type mesh struct {
 
 // withMesh starts an empty pglogical cluster under stateDir, calls do, and deletes the cluster. The binaries must be in
 // stateDir/bin.
-func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
-	root := filepath.Join(state, "mesh")
+func withMesh(ctx context.Context, bin postgres.Binaries, stateDir string, world *topology.Topology, do func(*mesh) error) (err error) {
+	root := filepath.Join(stateDir, "mesh")
 	if err := deleteMesh(ctx, root); err != nil {
 		return fmt.Errorf("clean up after the last mesh: %w", err)
 	}
 	defer func() { err = errors.Join(err, deleteMesh(context.WithoutCancel(ctx), root)) }()
-	if err := createStackDir(root, filepath.Join(state, "bin"), world); err != nil {
+	if err := createStackDir(root, filepath.Join(stateDir, "bin"), world); err != nil {
 		return fmt.Errorf("make the root of the mesh: %w", err)
 	}
 	m := &mesh{bin: bin}
@@ -72,18 +72,18 @@ func deleteMesh(ctx context.Context, root string) error {
 	return errors.Join(s.Clean(ctx, discardProgress), os.RemoveAll(root))
 }
 
-func createStackDir(root, programs string, world *topology.Topology) error {
+func createStackDir(root, binDir string, world *topology.Topology) error {
 	text, err := yaml.Marshal(world)
 	if err != nil {
 		return err
 	}
-	if programs, err = filepath.Abs(programs); err != nil {
+	if binDir, err = filepath.Abs(binDir); err != nil {
 		return err
 	}
 	return errors.Join(
 		os.MkdirAll(filepath.Join(root, ".pangea"), 0o755),
 		os.WriteFile(filepath.Join(root, "topology.yaml"), text, 0o644),
-		os.Symlink(programs, filepath.Join(root, ".pangea", "bin")))
+		os.Symlink(binDir, filepath.Join(root, ".pangea", "bin")))
 }
 
 // postgresSettings are the Postgres settings that pglogical requires, plus enough connections for pgbench.

@@ -78,17 +78,17 @@ func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed in
 	return a, errors.Join(errDone, errFailed, err)
 }
 
-func parseCount(printed []byte, what string) (uint64, error) {
-	found := regexp.MustCompile(what + `: (\d+)`).FindSubmatch(printed)
+func parseCount(printed []byte, label string) (uint64, error) {
+	found := regexp.MustCompile(label + `: (\d+)`).FindSubmatch(printed)
 	if found == nil {
-		return 0, fmt.Errorf("no %s in what it printed: %s", what, printed)
+		return 0, fmt.Errorf("no %s in what it printed: %s", label, printed)
 	}
 	return strconv.ParseUint(string(found[1]), 10, 64)
 }
 
 // p99FromLogs returns the p99 transaction latency from the pgbench logs whose names start with prefix. It excludes the time by
 // which a rate-limited transaction started late.
-func p99FromLogs(prefix string, paced bool) (time.Duration, error) {
+func p99FromLogs(prefix string, rateLimited bool) (time.Duration, error) {
 	files, err := filepath.Glob(prefix + ".*")
 	if err != nil {
 		return 0, err
@@ -100,7 +100,7 @@ func p99FromLogs(prefix string, paced bool) (time.Duration, error) {
 			return 0, fmt.Errorf("read latencies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
-			if us, ok := parseLatency(strings.Fields(line), paced); ok {
+			if us, ok := parseLatency(strings.Fields(line), rateLimited); ok {
 				times = append(times, us)
 			}
 		}
@@ -114,12 +114,12 @@ func p99FromLogs(prefix string, paced bool) (time.Duration, error) {
 
 // parseLatency returns the latency in microseconds from the third field of a pgbench log line. In a rate-limited run it
 // subtracts the schedule lag, which is the seventh field.
-func parseLatency(words []string, paced bool) (us int64, ok bool) {
-	if len(words) < 3 || paced && len(words) < 7 {
+func parseLatency(words []string, rateLimited bool) (us int64, ok bool) {
+	if len(words) < 3 || rateLimited && len(words) < 7 {
 		return 0, false // truncated line
 	}
 	total, err := strconv.ParseInt(words[2], 10, 64) // a failed transaction has a word instead of a number
-	if err != nil || !paced {
+	if err != nil || !rateLimited {
 		return total, err == nil
 	}
 	late, err := strconv.ParseInt(words[6], 10, 64)

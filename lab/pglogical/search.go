@@ -53,7 +53,7 @@ func (t *benchmark) tuneClientsAndRate(ctx context.Context, s systemUnderTest, r
 		}
 		tried = append(tried, m)
 	}
-	fastest := slices.MaxFunc(tried, byRate)
+	fastest := slices.MaxFunc(tried, compareByRate)
 	if fastest.replicationKeptUp() {
 		return tried, nil
 	}
@@ -82,7 +82,7 @@ func bestMeasurement(tried []*measurement) *measurement {
 	if len(flat) == 0 {
 		flat = tried
 	}
-	return slices.MaxFunc(flat, byRate)
+	return slices.MaxFunc(flat, compareByRate)
 }
 
-func byRate(a, b *measurement) int { return cmp.Compare(a.AchievedRate, b.AchievedRate) }
+func compareByRate(a, b *measurement) int { return cmp.Compare(a.AchievedRate, b.AchievedRate) }

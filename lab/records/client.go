@@ -13,12 +13,12 @@ func (t *experimentRun) sendRequest(r request.Request) (request.Response, error)
 }
 
 // sendBatches sends n writes in batches of the given size. writeJSON returns the i-th write.
-func (t *experimentRun) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
+func (t *experimentRun) sendBatches(ctx context.Context, n, size int, writeJSON func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte
 		lines := min(size, n-from)
 		for i := range lines {
-			body = append(append(body, line(from+i)...), '\n')
+			body = append(append(body, writeJSON(from+i)...), '\n')
 		}
 		a, err := t.sendRequest(request.Batch(body))
 		if err != nil {
@@ -33,11 +33,11 @@ func (t *experimentRun) sendBatches(ctx context.Context, n, size int, line func(
 }
 
 // populate sends n writes and waits until all regions have applied them.
-func (t *experimentRun) populate(ctx context.Context, n int, line func(i int) string) error {
+func (t *experimentRun) populate(ctx context.Context, n int, writeJSON func(i int) string) error {
 	const part = 100_000 // wait for replication after this many writes, so that peers keep up
 	for from := 0; from < n; from += part {
 		t.Logf("writing %d of %d", from, n)
-		if err := t.sendBatches(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {
+		if err := t.sendBatches(ctx, min(part, n-from), 1000, func(i int) string { return writeJSON(from + i) }); err != nil {
 			return err
 		}
 		if _, err := t.AwaitReplication(ctx); err != nil {

@@ -19,14 +19,14 @@ type listingResult struct {
 	LastPagesP50  time.Duration `json:"last_ns"`
 }
 
-func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
+func listingTestKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
 
 // measureListing writes the test records, pages through them to check their order, and times the first and last pages.
 func (t *experimentRun) measureListing(ctx context.Context) error {
 	l := &t.Listing
 	l.KeysWritten = t.Int("keys")
 	err := t.populate(ctx, l.KeysWritten, func(i int) string {
-		return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":{"n":%d}}`, listedKey(i), i)
+		return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":{"n":%d}}`, listingTestKey(i), i)
 	})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (t *experimentRun) checkPageOrder(after string) (next string, err error) {
 	var items []struct{ Key string }
 	err = json.Unmarshal(a.Items, &items)
 	for _, item := range items {
-		if l := &t.Listing; item.Key == listedKey(l.ListedInOrder) {
+		if l := &t.Listing; item.Key == listingTestKey(l.ListedInOrder) {
 			l.ListedInOrder++
 		} else {
 			l.OutOfOrder++

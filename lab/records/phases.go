@@ -18,12 +18,12 @@ type phaseResult struct {
 }
 
 // The background activities that run concurrently with the write load.
-const backgroundNone, backgroundListing, backgroundDeletion = "alone", "beside a reader of pages", "beside deletions"
+const noBackgroundActivity, backgroundListing, backgroundDeletion = "alone", "beside a reader of pages", "beside deletions"
 
 func (t *experimentRun) runPhases(ctx context.Context) error {
 	after := ""
 	steps := map[string]func() error{
-		backgroundNone: func() error { time.Sleep(100 * time.Millisecond); return nil },
+		noBackgroundActivity: func() error { time.Sleep(100 * time.Millisecond); return nil },
 		backgroundListing: func() error {
 			a, err := t.readPage(after)
 			after = a.NextCursor
@@ -32,12 +32,12 @@ func (t *experimentRun) runPhases(ctx context.Context) error {
 		backgroundDeletion: func() error {
 			t.deletedCount += 100
 			return t.sendBatches(ctx, 100, 100, func(i int) string {
-				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listedKey(t.Listing.KeysWritten-t.deletedCount+i))
+				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listingTestKey(t.Listing.KeysWritten-t.deletedCount+i))
 			})
 		},
 	}
 	for round := range t.Int("rounds") {
-		for _, beside := range []string{backgroundNone, backgroundListing, backgroundDeletion} {
+		for _, beside := range []string{noBackgroundActivity, backgroundListing, backgroundDeletion} {
 			t.Logf("round %d: writes %s", round+1, beside)
 			if err := t.runPhase(ctx, beside, steps[beside]); err != nil {
 				return err
@@ -49,7 +49,7 @@ func (t *experimentRun) runPhases(ctx context.Context) error {
 
 // runPhase repeats step, which handles 100 records, under the write load. It then waits until the regions have
 // garbage-collected the tombstones.
-func (t *experimentRun) runPhase(ctx context.Context, beside string, step func() error) error {
+func (t *experimentRun) runPhase(ctx context.Context, activity string, step func() error) error {
 	records, lasts := 0, t.Duration("duration")
 	writes, err := t.runUnderLoad(ctx, func() (err error) {
 		for begun := time.Now(); time.Since(begun) < lasts && err == nil && ctx.Err() == nil; records += 100 {
@@ -60,10 +60,10 @@ func (t *experimentRun) runPhase(ctx context.Context, beside string, step func()
 	if err != nil {
 		return err
 	}
-	if beside == backgroundNone {
+	if activity == noBackgroundActivity {
 		records = 0
 	}
-	t.Phases = append(t.Phases, phaseResult{beside, float64(records) / lasts.Seconds(), writes})
+	t.Phases = append(t.Phases, phaseResult{activity, float64(records) / lasts.Seconds(), writes})
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}

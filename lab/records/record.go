@@ -42,7 +42,7 @@ func (t *experimentRun) phasesTable() report.Table {
 		Caption: fmt.Sprintf("Write latency, by turns of %v. The reader and the deletions go as fast as possible.", t.Duration("duration")),
 		Header:  []string{"writes", "records/s beside them", "p50 ms", "p99 ms", "p99 of each round"},
 	}
-	for _, beside := range []string{backgroundNone, backgroundListing, backgroundDeletion} {
+	for _, beside := range []string{noBackgroundActivity, backgroundListing, backgroundDeletion} {
 		var (
 			p50, p99 []time.Duration
 			rate     float64

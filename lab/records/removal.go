@@ -40,10 +40,10 @@ func sessionWriteJSON(i int) (class, write string) {
 	return class, write
 }
 
-func (t *experimentRun) writeSessions(ctx context.Context, prefix, more string) error {
+func (t *experimentRun) writeSessions(ctx context.Context, prefix, extraFields string) error {
 	return t.populate(ctx, t.Int("sessions"), func(i int) string {
 		_, write := sessionWriteJSON(i)
-		return fmt.Sprintf(`{"key":"%s:%d",%s%s}`, prefix, i, write, more)
+		return fmt.Sprintf(`{"key":"%s:%d",%s%s}`, prefix, i, write, extraFields)
 	})
 }
 
@@ -85,12 +85,12 @@ func (t *experimentRun) deleteLargeTagSet(ctx context.Context) error {
 
 // measureRemoval measures how long the regions take to purge all rows with the key prefix, under a write load. The
 // callback do must delete those records, or wait for them to expire.
-func (t *experimentRun) measureRemoval(ctx context.Context, what, prefix string, do func() error) (err error) {
-	r := removalResult{Description: what}
+func (t *experimentRun) measureRemoval(ctx context.Context, description, prefix string, do func() error) (err error) {
+	r := removalResult{Description: description}
 	if r.RowsBefore, err = t.countRows(ctx, prefix, recordTableNames, "all"); err != nil {
 		return err
 	}
-	t.Logf("waiting until none of %d rows is left after %s", r.RowsBefore, what)
+	t.Logf("waiting until none of %d rows is left after %s", r.RowsBefore, description)
 	r.WriteStats, err = t.runUnderLoad(ctx, func() (err error) {
 		if err = do(); err == nil {
 			r.Elapsed, err = t.awaitNoRows(ctx, prefix, recordTableNames)

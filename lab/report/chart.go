@@ -35,18 +35,18 @@ type XY struct {
 }
 
 const (
-	width  = 9 * vg.Inch
-	height = 2.8 * vg.Inch // height of one chart
-	margin = vg.Inch / 9
+	chartWidth  = 9 * vg.Inch
+	chartHeight = 2.8 * vg.Inch // height of one chart
+	chartMargin = vg.Inch / 9
 )
 
 // drawCharts draws the charts one below the other on an SVG canvas.
 func drawCharts(charts []Chart) (*vgsvg.Canvas, error) {
-	svg := vgsvg.New(width, height*vg.Length(len(charts)))
+	svg := vgsvg.New(chartWidth, chartHeight*vg.Length(len(charts)))
 	canvas := draw.New(svg)
 	canvas.SetColor(color.White) // opaque background, so that the chart is readable on a dark page
 	canvas.Fill(canvas.Rectangle.Path())
-	tiles := draw.Tiles{Rows: len(charts), Cols: 1, PadTop: margin, PadBottom: margin, PadLeft: margin, PadRight: margin, PadY: 2 * margin}
+	tiles := draw.Tiles{Rows: len(charts), Cols: 1, PadTop: chartMargin, PadBottom: chartMargin, PadLeft: chartMargin, PadRight: chartMargin, PadY: 2 * chartMargin}
 	for i, c := range charts {
 		if err := c.draw(tiles.At(canvas, 0, i)); err != nil {
 			return nil, err
@@ -74,9 +74,9 @@ func (c Chart) draw(tile draw.Canvas) error {
 	}
 	c.X.configure(&p.X)
 	c.Y.configure(&p.Y)
-	names := legend.Rectangle(tile).Size().X + margin
+	names := legend.Rectangle(tile).Size().X + chartMargin
 	p.Draw(draw.Crop(tile, 0, -names, 0, 0))
-	legend.Draw(draw.Crop(tile, tile.Size().X-names, 0, 0, -2*margin))
+	legend.Draw(draw.Crop(tile, tile.Size().X-names, 0, 0, -2*chartMargin))
 	return nil
 }
 

@@ -45,17 +45,17 @@ func (s AssertionGroup) InSummary() AssertionGroup {
 }
 
 // Assert records an assertion that must hold on any machine, however slow.
-func (s AssertionGroup) Assert(held bool, text, found string, args ...any) {
+func (s AssertionGroup) Assert(passed bool, text, observedFormat string, args ...any) {
 	c := s.template
-	c.Text, c.Passed, c.Observed = c.Text+text, held, fmt.Sprintf(found, args...)
+	c.Text, c.Passed, c.Observed = c.Text+text, passed, fmt.Sprintf(observedFormat, args...)
 	s.record.Assertions = append(s.record.Assertions, c)
 }
 
 // AssertTiming records an assertion that may fail on a slow or busy machine, because it depends on a latency, a rate or
 // a race.
-func (s AssertionGroup) AssertTiming(held bool, text, found string, args ...any) {
+func (s AssertionGroup) AssertTiming(passed bool, text, observedFormat string, args ...any) {
 	s.template.TimingDependent = true
-	s.Assert(held, text, found, args...)
+	s.Assert(passed, text, observedFormat, args...)
 }
 
 // AssertConverged records the assertion that all regions end with the same state. It passes if difference is empty.
@@ -64,11 +64,11 @@ func (s AssertionGroup) AssertConverged(difference string) {
 }
 
 // Assert records an assertion that must hold on any machine, however slow.
-func (r *Record) Assert(held bool, text, found string, args ...any) {
-	r.AssertionGroup("").Assert(held, text, found, args...)
+func (r *Record) Assert(passed bool, text, observedFormat string, args ...any) {
+	r.AssertionGroup("").Assert(passed, text, observedFormat, args...)
 }
 
 // AssertTiming records an assertion that may fail on a slow or busy machine.
-func (r *Record) AssertTiming(held bool, text, found string, args ...any) {
-	r.AssertionGroup("").AssertTiming(held, text, found, args...)
+func (r *Record) AssertTiming(passed bool, text, observedFormat string, args ...any) {
+	r.AssertionGroup("").AssertTiming(passed, text, observedFormat, args...)
 }

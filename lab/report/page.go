@@ -29,7 +29,7 @@ func (r *Record) renderMarkdown() []byte {
 		fmt.Fprintf(&out, "\n%s\n", strings.TrimSpace(t.Caption+"\n\n"+t.Markdown()))
 	}
 	fmt.Fprintf(&out, "\n## How it was made\n\n```\n%s\n```\n\n", r.Command)
-	for _, line := range r.runConditions() {
+	for _, line := range r.describeRunConditions() {
 		fmt.Fprintf(&out, "- %s\n", line)
 	}
 	fmt.Fprintf(&out, "- its series: figures/%s.json, where it was made\n", r.Name)
@@ -44,7 +44,7 @@ func (r *Record) Print(out io.Writer) {
 	for _, c := range r.Assertions {
 		fmt.Fprintf(out, "%s: %s (%s)\n", c.verdict(), c.Text, c.Observed)
 	}
-	fmt.Fprintf(out, "%s; %s\n", r.Command, strings.Join(r.runConditions(), "; "))
+	fmt.Fprintf(out, "%s; %s\n", r.Command, strings.Join(r.describeRunConditions(), "; "))
 }
 
 func (c Assertion) verdict() string {
@@ -54,8 +54,8 @@ func (c Assertion) verdict() string {
 	return "BROKEN"
 }
 
-// runConditions returns lines that describe the run: seed, commit, time, machine, network and number of writes.
-func (r *Record) runConditions() []string {
+// describeRunConditions returns lines that describe the run: seed, commit, time, machine, network and number of writes.
+func (r *Record) describeRunConditions() []string {
 	var distances []string
 	for _, pair := range slices.Sorted(maps.Keys(r.Network.RTT)) {
 		distances = append(distances, fmt.Sprintf("%s %v", pair, r.Network.RTT[pair]))

@@ -47,8 +47,8 @@ func (r *Record) FailedAssertions() []Assertion {
 	return slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return c.Passed })
 }
 
-// CorrectnessHeld reports whether all assertions passed, ignoring the timing-dependent ones.
-func (r *Record) CorrectnessHeld() bool {
+// PassedIgnoringTiming reports whether all assertions passed, ignoring the timing-dependent ones.
+func (r *Record) PassedIgnoringTiming() bool {
 	return !slices.ContainsFunc(r.Assertions, func(c Assertion) bool { return !c.Passed && !c.TimingDependent })
 }
 

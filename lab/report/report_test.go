@@ -213,7 +213,7 @@ func TestLedger_JoinsClaimsOfSeveralSubjects(t *testing.T) {
 	if err := r.Write(dir); err != nil {
 		t.Fatal(err)
 	}
-	page, err := RenderLedgerPage(dir, []string{"partition", "soak"})
+	page, err := RenderSummaryPage(dir, []string{"partition", "soak"})
 	for _, want := range []string{
 		"| both sides take writes | relay off: 7 of 7; relay on: **BROKEN**: 5 of 7 | [partition](results/partition.md) |\n| there are 3 regions | 3 |",
 		"run `pangea exp soak`",

@@ -14,8 +14,8 @@ import (
 
 // The source line that keeps pinned keys from being replicated, and its replacement in the deliberately leaky build.
 const (
-	pinCheckSource         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
-	disabledPinCheckSource = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
+	pinCheckSourceLine         = `if p.Pins.IsPinned(ev.Class(), ev.Key) {`
+	disabledPinCheckSourceLine = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
 )
 
 // tempBinary is a region binary in a temporary directory.
@@ -23,9 +23,9 @@ type tempBinary struct{ dir, path string }
 
 func (b *tempBinary) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
 
-// buildLeakyRegion builds a deliberately broken region binary from the current checkout. It replicates pinned records,
+// buildLeakyRegionBinary builds a deliberately broken region binary from the current checkout. It replicates pinned records,
 // which should stay in one region.
-func buildLeakyRegion(ctx context.Context) (b *tempBinary, err error) {
+func buildLeakyRegionBinary(ctx context.Context) (b *tempBinary, err error) {
 	const module = "github.com/pangea-db/pangea/"
 	source, err := commandOutput(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
 	if err != nil {
@@ -47,21 +47,21 @@ func buildLeakyRegion(ctx context.Context) (b *tempBinary, err error) {
 	return b, nil
 }
 
-// writeBuildOverlay writes a copy of the Go source file in which disabledPinCheckSource replaces pinCheckSource. It returns the path to pass
+// writeBuildOverlay writes a copy of the Go source file in which disabledPinCheckSourceLine replaces pinCheckSourceLine. It returns the path to pass
 // to `go build -overlay`.
 func (b *tempBinary) writeBuildOverlay(file string) (overlay string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", err
 	}
-	if bytes.Count(text, []byte(pinCheckSource)) != 1 {
-		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheckSource)
+	if bytes.Count(text, []byte(pinCheckSourceLine)) != 1 {
+		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheckSourceLine)
 	}
 	changed := filepath.Join(b.dir, "plan.go")
 	replaced, err := json.Marshal(map[string]any{"Replace": map[string]string{file: changed}})
 	overlay = filepath.Join(b.dir, "overlay.json")
 	return overlay, errors.Join(err,
-		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheckSource), []byte(disabledPinCheckSource), 1), 0o644),
+		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheckSourceLine), []byte(disabledPinCheckSourceLine), 1), 0o644),
 		os.WriteFile(overlay, replaced, 0o644))
 }
 

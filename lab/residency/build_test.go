@@ -14,7 +14,7 @@ func TestBuild_FindsTheRule(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(b.dir, "plan.go"))
-	if err != nil || !strings.Contains(string(text), disabledPinCheckSource) || strings.Contains(string(text), pinCheckSource) {
+	if err != nil || !strings.Contains(string(text), disabledPinCheckSourceLine) || strings.Contains(string(text), pinCheckSourceLine) {
 		t.Errorf("the rule is still there (%v)", err)
 	}
 }

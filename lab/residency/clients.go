@@ -53,20 +53,20 @@ func requestTemplates() (all []requestTemplate) {
 
 // writeWithMarkers returns a write of the given data class. Every string value in it is a new marker (unique searchable
 // string).
-func writeWithMarkers(class workload.DataClass, key string, mark func() string) (workload.OpKind, request.Request) {
+func writeWithMarkers(class workload.DataClass, key string, newMarker func() string) (workload.OpKind, request.Request) {
 	const blank = "BLANK"
 	op, r := class.BuildWrite(key, workload.WritePayload{UniqueValue: blank, PrefsField: blank, Increment: 1})
 	for range bytes.Count(r.Body, []byte(blank)) {
-		r.Body = bytes.Replace(r.Body, []byte(blank), []byte(mark()), 1)
+		r.Body = bytes.Replace(r.Body, []byte(blank), []byte(newMarker()), 1)
 	}
 	return op, r
 }
 
 // batchWithMarkers returns a batch with a write of each class to key, interleaved with writes to an unpinned key.
-func batchWithMarkers(key string, mark func() string) request.Request {
+func batchWithMarkers(key string, newMarker func() string) request.Request {
 	var lines []byte
 	for _, class := range workload.MergeableClasses() {
-		op, r := writeWithMarkers(class, key, mark)
+		op, r := writeWithMarkers(class, key, newMarker)
 		members := `"value":` + string(r.Body)
 		if r.Method == http.MethodPost { // a POST body already holds the operation's JSON fields
 			members = string(r.Body[1 : len(r.Body)-1])
@@ -98,13 +98,13 @@ func connect(w *experiment.World, m *markerRegistry) (*markerSender, error) {
 
 // sendAllRequests sends one request of every kind in requestTemplates to each named endpoint, to all endpoints concurrently. It
 // returns the number of acknowledged writes.
-func (c *markerSender) sendAllRequests(stage string, what markerKind, to ...string) (taken int) {
+func (c *markerSender) sendAllRequests(stage string, kind markerKind, to ...string) (acknowledged int) {
 	var sending errgroup.Group
 	counts := make([]int, len(to))
 	for i, at := range to {
 		sending.Go(func() error {
 			for _, r := range requestTemplates() {
-				if c.send(r, Marker{Stage: stage, RequestName: r.name, SentTo: at, Kind: what}) {
+				if c.send(r, Marker{Stage: stage, RequestName: r.name, SentTo: at, Kind: kind}) {
 					counts[i]++
 				}
 			}
@@ -113,9 +113,9 @@ func (c *markerSender) sendAllRequests(stage string, what markerKind, to ...stri
 	}
 	_ = sending.Wait() // the goroutines never return an error
 	for _, n := range counts {
-		taken += n
+		acknowledged += n
 	}
-	return taken
+	return acknowledged
 }
 
 // send sends one request with new marker strings, and reports whether it was an acknowledged write. A refusal is not an
@@ -128,7 +128,7 @@ func (c *markerSender) send(r requestTemplate, mark Marker) bool {
 		return text
 	}
 	prefix := pinnedKeyPrefix
-	if mark.Kind == replicated {
+	if mark.Kind == markerReplicated {
 		prefix = "open:"
 	}
 	var body bytes.Buffer

@@ -24,9 +24,9 @@ func (m Marker) String() string {
 type markerKind string
 
 const (
-	pinned          markerKind = "pinned"  // allowed only in the region to which the key is pinned
-	replicated      markerKind = "shared"  // expected everywhere, because the key is not pinned
-	leakedOnPurpose markerKind = "planted" // pinned, but expected everywhere, because the self-test has disabled pinning
+	markerPinned          markerKind = "pinned"  // allowed only in the region to which the key is pinned
+	markerReplicated      markerKind = "shared"  // expected everywhere, because the key is not pinned
+	markerLeakedOnPurpose markerKind = "planted" // pinned, but expected everywhere, because the self-test has disabled pinning
 )
 
 // markerRegistry numbers and remembers all markers (unique searchable strings) that were sent in requests.
@@ -47,11 +47,11 @@ func (m *markerRegistry) register(mark Marker) (text string, number int) {
 }
 
 // setExpectedAtHome sets ExpectedInHomeRegion on the markers with the given numbers.
-func (m *markerRegistry) setExpectedAtHome(numbers []int, kept bool) {
+func (m *markerRegistry) setExpectedAtHome(numbers []int, expected bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, i := range numbers {
-		m.sent[i].ExpectedInHomeRegion = kept
+		m.sent[i].ExpectedInHomeRegion = expected
 	}
 }
 
@@ -63,10 +63,10 @@ func (m *markerRegistry) count() int {
 }
 
 // markLostStartingAt stops expecting the markers from firstNumber on, because a fault has destroyed their writes.
-func (m *markerRegistry) markLostFrom(from int) {
+func (m *markerRegistry) markLostStartingAt(firstNumber int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for i := range m.sent[from:] {
-		m.sent[from+i].ExpectedInHomeRegion = false
+	for i := range m.sent[firstNumber:] {
+		m.sent[firstNumber+i].ExpectedInHomeRegion = false
 	}
 }

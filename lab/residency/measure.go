@@ -14,7 +14,7 @@ import (
 )
 
 // measure searches for leaks after each fault. It then runs a deliberately leaky binary to show that the search works.
-func (f *Results) measure(ctx context.Context, w *experiment.World, broken string) error {
+func (f *Results) measure(ctx context.Context, w *experiment.World, leakyBinaryPath string) error {
 	m := &markerRegistry{MarkerPrefix: search.NewMarkerPrefix(w.Seed())}
 	tap, err := startTap(ctx, w.Topology, m)
 	if err != nil {
@@ -45,7 +45,7 @@ func (f *Results) measure(ctx context.Context, w *experiment.World, broken strin
 	if err := f.checkLedgers(w); err != nil {
 		return err
 	}
-	if err := t.runSelfTest(ctx, s, broken); err != nil {
+	if err := t.checkLeakIsDetected(ctx, s, leakyBinaryPath); err != nil {
 		return err
 	}
 	for name, found := range tap.markersByLink() {
@@ -66,8 +66,8 @@ func addPinToTopology(root string) error {
 }
 
 // checkLeakIsDetected switches the home region to a build that leaks pinned keys, writes some, and searches for them.
-func (t *experimentRun) runSelfTest(ctx context.Context, s *searcher, program string) error {
-	fault, err := t.Chaos().SwapBuild([]string{homeRegion, program})
+func (t *experimentRun) checkLeakIsDetected(ctx context.Context, s *searcher, leakyBinaryPath string) error {
+	fault, err := t.Chaos().SwapBuild([]string{homeRegion, leakyBinaryPath})
 	if err != nil {
 		return err
 	}
@@ -75,7 +75,7 @@ func (t *experimentRun) runSelfTest(ctx context.Context, s *searcher, program st
 		return err
 	}
 	if err := experiment.PollUntil(ctx, requestTimeout*6, requestTimeout/100, func() (bool, error) {
-		return t.clients.sendAllRequests("a build without the rule", leakedOnPurpose, homeRegion) > 0, nil
+		return t.clients.sendAllRequests("a build without the rule", markerLeakedOnPurpose, homeRegion) > 0, nil
 	}); err != nil {
 		return fmt.Errorf("write with a build without the rule: %w", err)
 	}
@@ -96,7 +96,7 @@ func (f *Results) checkLedgers(w *experiment.World) error {
 		}
 		for _, row := range ledger.Ledger {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
-			if f.LedgerEvents += row.Committed; row.Committed != ended {
+			if f.CommittedEventCount += row.Committed; row.Committed != ended {
 				f.UnbalancedLedgerRows = append(f.UnbalancedLedgerRows, fmt.Sprintf("%s: %d events of %s in %s, and %d accounted for", name, row.Committed, row.Class, row.Origin, ended))
 			}
 		}
@@ -122,13 +122,13 @@ func (f *Results) tallyMarkers(sent []Marker, found map[searchLocation]map[int]b
 
 // checkHomeRegionData checks that the home region has every acknowledged write to a pinned key. Each test counter was
 // incremented once, so it must read exactly 1.
-func (t *experimentRun) checkHomeRegionData(there map[int]bool) error {
+func (t *experimentRun) checkHomeRegionData(foundMarkers map[int]bool) error {
 	for i, m := range t.clients.markers.sent {
-		if !m.ExpectedInHomeRegion || m.Kind == replicated {
+		if !m.ExpectedInHomeRegion || m.Kind == markerReplicated {
 			continue
 		}
 		t.ExpectedMarkerCount++
-		if !there[i] {
+		if !foundMarkers[i] {
 			t.MissingMarkers = append(t.MissingMarkers, fmt.Sprintf("%s, after: %s", m, t.stageName))
 		}
 		if m.RequestName != "POST /counter" {
@@ -139,7 +139,7 @@ func (t *experimentRun) checkHomeRegionData(there map[int]bool) error {
 			return err
 		}
 		if string(response.Value) != "1" {
-			t.WrongCounters = append(t.WrongCounters, fmt.Sprintf("%s: %s, after: %s", m, response.Value, t.stageName))
+			t.CountersWithWrongValue = append(t.CountersWithWrongValue, fmt.Sprintf("%s: %s, after: %s", m, response.Value, t.stageName))
 		}
 	}
 	return nil
@@ -147,15 +147,15 @@ func (t *experimentRun) checkHomeRegionData(there map[int]bool) error {
 
 func (f *Results) countFoundMarker(p *MarkerCounts, at searchLocation, m Marker) {
 	switch {
-	case at.RegionOrLink == homeRegion && m.Kind == pinned:
-		p.PinnedAtHome++
+	case at.RegionOrLink == homeRegion && m.Kind == markerPinned:
+		p.PinnedFoundAtHome++
 	case at.RegionOrLink == homeRegion:
-	case m.Kind == replicated:
-		p.UnpinnedElsewhere++
-	case m.Kind == leakedOnPurpose:
+	case m.Kind == markerReplicated:
+		p.UnpinnedFoundOutsideHome++
+	case m.Kind == markerLeakedOnPurpose:
 		p.LeakedOnPurpose++
 	default:
-		p.PinnedElsewhere++
+		p.PinnedFoundOutsideHome++
 		f.Leaks = append(f.Leaks, fmt.Sprintf("%s of %s: %s", at.Kind, at.RegionOrLink, m))
 	}
 }

@@ -26,7 +26,7 @@ func buildRecord(f *Results) *report.Record {
 		Header:  []string{"place", "pinned, in eu", "pinned, elsewhere", "without a home, elsewhere", "not withheld, elsewhere"},
 	}
 	for _, p := range f.Locations {
-		places.Add(p.LocationKind, p.PinnedAtHome, p.PinnedElsewhere, p.UnpinnedElsewhere, p.LeakedOnPurpose)
+		places.Add(p.LocationKind, p.PinnedFoundAtHome, p.PinnedFoundOutsideHome, p.UnpinnedFoundOutsideHome, p.LeakedOnPurpose)
 	}
 	r.Tables = []report.Table{stages, places}
 	f.addAssertions(r)
@@ -40,12 +40,12 @@ func (f *Results) addAssertions(r *report.Record) {
 	}
 	r.AssertionGroup("").InSummary().Assert(r.AcknowledgedWrites > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), formatExamples(f.Leaks))
 	r.Assert(f.ExpectedMarkerCount > 0 && len(f.MissingMarkers) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.MissingMarkers), f.ExpectedMarkerCount, formatExamples(f.MissingMarkers))
-	r.Assert(f.ExpectedMarkerCount > 0 && len(f.WrongCounters) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.WrongCounters), formatExamples(f.WrongCounters))
+	r.Assert(f.ExpectedMarkerCount > 0 && len(f.CountersWithWrongValue) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.CountersWithWrongValue), formatExamples(f.CountersWithWrongValue))
 	r.Assert(slices.Contains(f.SnapshotSources, homeRegion), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.SnapshotSources, ", "))
-	r.Assert(min(at[inTables].UnpinnedElsewhere, at[inPostgresFiles].UnpinnedElsewhere, at[inStreamFiles].UnpinnedElsewhere, at[inLinkTraffic].UnpinnedElsewhere) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
-		"%d, %d, %d and %d", at[inTables].UnpinnedElsewhere, at[inPostgresFiles].UnpinnedElsewhere, at[inStreamFiles].UnpinnedElsewhere, at[inLinkTraffic].UnpinnedElsewhere)
+	r.Assert(min(at[inTables].UnpinnedFoundOutsideHome, at[inPostgresFiles].UnpinnedFoundOutsideHome, at[inStreamFiles].UnpinnedFoundOutsideHome, at[inLinkTraffic].UnpinnedFoundOutsideHome) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
+		"%d, %d, %d and %d", at[inTables].UnpinnedFoundOutsideHome, at[inPostgresFiles].UnpinnedFoundOutsideHome, at[inStreamFiles].UnpinnedFoundOutsideHome, at[inLinkTraffic].UnpinnedFoundOutsideHome)
 	r.Assert(min(at[inTables].LeakedOnPurpose, at[inLinkTraffic].LeakedOnPurpose) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[inTables].LeakedOnPurpose, at[inLinkTraffic].LeakedOnPurpose)
-	r.Assert(f.LedgerEvents > 0 && len(f.UnbalancedLedgerRows) == 0, "the ledgers of all regions balance", "%d events%s", f.LedgerEvents, formatExamples(f.UnbalancedLedgerRows))
+	r.Assert(f.CommittedEventCount > 0 && len(f.UnbalancedLedgerRows) == 0, "the ledgers of all regions balance", "%d events%s", f.CommittedEventCount, formatExamples(f.UnbalancedLedgerRows))
 	r.AssertionGroup("").AssertConverged(f.StateDifference)
 }
 

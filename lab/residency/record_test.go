@@ -8,12 +8,12 @@ import (
 
 // sound is a world in which everything is as it should be: 0 is pinned, 1 has no home, 2 was not withheld.
 func sound() (*Results, []Marker, map[searchLocation]map[int]bool) {
-	f := &Results{Stages: []*StageStats{{Name: "no fault", AcknowledgedWrites: 1}}, ExpectedMarkerCount: 1, LedgerEvents: 3, SnapshotSources: []string{homeRegion}}
+	f := &Results{Stages: []*StageStats{{Name: "no fault", AcknowledgedWrites: 1}}, ExpectedMarkerCount: 1, CommittedEventCount: 3, SnapshotSources: []string{homeRegion}}
 	found := map[searchLocation]map[int]bool{{homeRegion, inTables}: {0: true, 1: true, 2: true}, {"us_eu_http", inLinkTraffic}: {1: true, 2: true}}
 	for _, what := range []string{inTables, inPostgresFiles, inStreamFiles} {
 		found[searchLocation{"us", what}] = map[int]bool{1: true, 2: true}
 	}
-	return f, []Marker{{Kind: pinned}, {Kind: replicated}, {Kind: leakedOnPurpose}}, found
+	return f, []Marker{{Kind: markerPinned}, {Kind: markerReplicated}, {Kind: markerLeakedOnPurpose}}, found
 }
 
 func TestRecord_Claims(t *testing.T) {
@@ -29,7 +29,7 @@ func TestRecord_Claims(t *testing.T) {
 			found[searchLocation{"us_eu_http", inLinkTraffic}][0] = true
 		}},
 		{[]string{"the same search finds all that eu has acknowledged there"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.MissingMarkers = []string{"a mark"} }},
-		{[]string{"eu shows every counter as it has acknowledged it"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.WrongCounters = []string{"a counter"} }},
+		{[]string{"eu shows every counter as it has acknowledged it"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.CountersWithWrongValue = []string{"a counter"} }},
 		{[]string{"a region with empty disks has installed a snapshot of eu"}, func(f *Results, _ map[searchLocation]map[int]bool) { f.SnapshotSources = []string{"us"} }},
 		{[]string{"it finds keys without a home in tables, files and streams of others, and on links"}, func(_ *Results, found map[searchLocation]map[int]bool) {
 			delete(found, searchLocation{"us", inStreamFiles})

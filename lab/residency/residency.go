@@ -51,7 +51,7 @@ const pinnedKeyPrefix, homeRegion = "gdpr:", "eu"
 const requestTimeout = 10 * time.Second
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	build, err := buildLeakyRegion(ctx)
+	build, err := buildLeakyRegionBinary(ctx)
 	if err != nil {
 		return err
 	}
@@ -68,16 +68,16 @@ func run(ctx context.Context, l *experiment.Lab) error {
 // Results holds the results of the residency experiment: where the markers (unique strings in the test data) were
 // found.
 type Results struct {
-	Stages               []*StageStats  `json:"stages"`
-	Locations            []MarkerCounts `json:"places"`
-	Leaks                []string       `json:"leaks"`      // test data found outside the region to which it is pinned
-	ExpectedMarkerCount  int            `json:"compared"`   // markers expected in the home region, summed over all stages
-	MissingMarkers       []string       `json:"missing"`    // expected markers that were not found in the home region
-	WrongCounters        []string       `json:"miscounted"` // counters whose value differs from the acknowledged increments
-	SnapshotSources      []string       `json:"donors"`     // regions from which the wiped region "ap" installed a snapshot
-	StateDifference      string         `json:"difference"` // how the regions differed before the self-test; empty if they were equal
-	LedgerEvents         int64          `json:"booked"`     // total of committed events in the write accounting (ledgers) of all regions
-	UnbalancedLedgerRows []string       `json:"unbalanced"`
+	Stages                 []*StageStats  `json:"stages"`
+	Locations              []MarkerCounts `json:"places"`
+	Leaks                  []string       `json:"leaks"`      // test data found outside the region to which it is pinned
+	ExpectedMarkerCount    int            `json:"compared"`   // markers expected in the home region, summed over all stages
+	MissingMarkers         []string       `json:"missing"`    // expected markers that were not found in the home region
+	CountersWithWrongValue []string       `json:"miscounted"` // counters whose value differs from the acknowledged increments
+	SnapshotSources        []string       `json:"donors"`     // regions from which the wiped region "ap" installed a snapshot
+	StateDifference        string         `json:"difference"` // how the regions differed before the self-test; empty if they were equal
+	CommittedEventCount    int64          `json:"booked"`     // total of committed events in the write accounting (ledgers) of all regions
+	UnbalancedLedgerRows   []string       `json:"unbalanced"`
 }
 
 // StageStats holds the statistics of one kind of fault and of the writes during and after it.
@@ -92,9 +92,9 @@ type StageStats struct {
 // MarkerCounts counts the markers (unique strings in the test data) found in one kind of location, such as tables or
 // network links.
 type MarkerCounts struct {
-	LocationKind      string `json:"what"`
-	PinnedAtHome      int    `json:"home"`    // markers of pinned keys that were found in the region to which they are pinned
-	PinnedElsewhere   int    `json:"pinned"`  // markers of pinned keys that were found anywhere else; each is a leak
-	UnpinnedElsewhere int    `json:"shared"`  // markers of unpinned keys found outside the home region, which show that the search works
-	LeakedOnPurpose   int    `json:"planted"` // markers that the self-test's broken build leaked from the home region
+	LocationKind             string `json:"what"`
+	PinnedFoundAtHome        int    `json:"home"`    // markers of pinned keys that were found in the region to which they are pinned
+	PinnedFoundOutsideHome   int    `json:"pinned"`  // markers of pinned keys that were found anywhere else; each is a leak
+	UnpinnedFoundOutsideHome int    `json:"shared"`  // markers of unpinned keys found outside the home region, which show that the search works
+	LeakedOnPurpose          int    `json:"planted"` // markers that the self-test's broken build leaked from the home region
 }

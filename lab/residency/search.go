@@ -34,8 +34,8 @@ type searcher struct {
 }
 
 // markersFoundIn returns the set of markers found in a location, creating the set if necessary.
-func (s *searcher) markersFoundIn(of, what string) map[int]bool {
-	p := searchLocation{of, what}
+func (s *searcher) markersFoundIn(of, kind string) map[int]bool {
+	p := searchLocation{of, kind}
 	if s.markersByLocation[p] == nil {
 		s.markersByLocation[p] = map[int]bool{}
 	}

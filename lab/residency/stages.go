@@ -45,7 +45,7 @@ func faultStages() []faultStage {
 
 // runWithoutFault writes unpinned keys in every region. They are a control, which the search must find everywhere.
 func (t *experimentRun) runWithoutFault(context.Context) error {
-	t.clients.sendAllRequests(t.stageName, replicated, t.Topology.RegionNames()...)
+	t.clients.sendAllRequests(t.stageName, markerReplicated, t.Topology.RegionNames()...)
 	return nil
 }
 
@@ -64,14 +64,14 @@ func (t *experimentRun) killHomeRegion(ctx context.Context) error {
 
 func (t *experimentRun) bootstrapFromHome(ctx context.Context) error {
 	for range 8 { // retry until the snapshot comes from the home region: the wiped region uses the first peer to respond
-		if err := t.bootstrapOnce(ctx); err != nil || slices.Contains(t.SnapshotSources, homeRegion) {
+		if err := t.wipeAndBootstrapPeer(ctx); err != nil || slices.Contains(t.SnapshotSources, homeRegion) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *experimentRun) bootstrapOnce(ctx context.Context) error {
+func (t *experimentRun) wipeAndBootstrapPeer(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
 	err = t.writeDuringFault(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
 	if err != nil {
@@ -90,7 +90,7 @@ func (t *experimentRun) bootstrapOnce(ctx context.Context) error {
 // destroyHomeRegion destroys the home region's disks. All pinned records are lost, because no other region has them.
 func (t *experimentRun) destroyHomeRegion(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{homeRegion})
-	t.clients.markers.markLostFrom(0)
+	t.clients.markers.markLostStartingAt(0)
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
@@ -106,7 +106,7 @@ func (t *experimentRun) restoreHomeRegion(ctx context.Context) error {
 	from := t.clients.markers.count()
 	t.writePinnedKeys()
 	fault, err := t.Chaos().RestoreDisks([]string{homeRegion}, true)
-	t.clients.markers.markLostFrom(from)
+	t.clients.markers.markLostStartingAt(from)
 	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
@@ -152,16 +152,16 @@ func (t *experimentRun) writeUntilRefused() error {
 
 // writeDuringFault injects fault, writes pinned keys, calls afterWrites if it is not nil, and heals the fault. If err
 // is not nil, it only returns err.
-func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
+func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, afterWrites func() error, skipEndpoints ...string) error {
 	if err != nil {
 		return err
 	}
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
-	t.writePinnedKeys(without...)
-	if more != nil {
-		if err := more(); err != nil {
+	t.writePinnedKeys(skipEndpoints...)
+	if afterWrites != nil {
+		if err := afterWrites(); err != nil {
 			return err
 		}
 	}
@@ -171,14 +171,14 @@ func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault,
 
 // writePinnedKeys sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the
 // listed ones.
-func (t *experimentRun) writePinnedKeys(without ...string) {
+func (t *experimentRun) writePinnedKeys(skipEndpoints ...string) {
 	var to []string
 	for name := range t.clients.clientsByEndpoint {
-		if !slices.Contains(without, name) {
+		if !slices.Contains(skipEndpoints, name) {
 			to = append(to, name)
 		}
 	}
-	t.currentStage.AcknowledgedWrites += t.clients.sendAllRequests(t.stageName, pinned, to...)
+	t.currentStage.AcknowledgedWrites += t.clients.sendAllRequests(t.stageName, markerPinned, to...)
 }
 
 // runStage runs one fault, writes again after recovery, and searches all regions.
@@ -223,7 +223,7 @@ func (t *experimentRun) awaitPinnedWrites(ctx context.Context) error {
 	counter := requestTemplates()[1]
 	return experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
 		for _, at := range []string{homeRegion, "router " + homeRegion} {
-			if !t.clients.send(counter, Marker{Stage: t.stageName, RequestName: counter.name, SentTo: at, Kind: pinned}) {
+			if !t.clients.send(counter, Marker{Stage: t.stageName, RequestName: counter.name, SentTo: at, Kind: markerPinned}) {
 				return false, nil
 			}
 		}

@@ -25,14 +25,14 @@ type purchase struct {
 type buyerLoad struct {
 	startedAt time.Time
 
-	mu               sync.Mutex
-	purchases        []purchase    // in the order of their responses
-	onlySoldOutSince time.Duration // the time of the last response other than "sold out"
+	mu                 sync.Mutex
+	purchases          []purchase    // in the order of their responses
+	soldOutStreakStart time.Duration // the time of the last response other than "sold out"
 }
 
 // run sends one purchase request for each of n buyers at the given rate, and waits for the responses. It stops early if
 // ctx ends.
-func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
+func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by saleStrategy, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxRequestsInFlight)
 	gen.SendAtRate(ctx, c.startedAt, rate, uint64(n), func(i uint64, due time.Time) {
@@ -51,27 +51,27 @@ func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, r
 func pickBuyerRegion(percent int) string {
 	switch {
 	case percent < 90:
-		return busyRegion
+		return highDemandRegion
 	case percent < 99:
 		return partitionedRegion
 	}
-	return quietRegion
+	return lowDemandRegion
 }
 
 func (c *buyerLoad) record(v purchase) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if v.finishedAt = time.Since(c.startedAt); v.outcome != soldOut {
-		c.onlySoldOutSince = v.finishedAt
+		c.soldOutStreakStart = v.finishedAt
 	}
 	c.purchases = append(c.purchases, v)
 }
 
-// soldOutFor returns how long every response has been "sold out".
-func (c *buyerLoad) soldOutFor() time.Duration {
+// soldOutStreakDuration returns how long every response has been "sold out".
+func (c *buyerLoad) soldOutStreakDuration() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Since(c.startedAt) - c.onlySoldOutSince
+	return time.Since(c.startedAt) - c.soldOutStreakStart
 }
 
 // purchaseStats summarizes a set of purchases.
@@ -84,13 +84,13 @@ type purchaseStats struct {
 }
 
 // summarize returns the statistics of the purchases for which include returns true.
-func summarize(visits []purchase, units int, picked func(purchase) bool) (t purchaseStats) {
+func summarize(purchases []purchase, unitsOnSale int, include func(purchase) bool) (t purchaseStats) {
 	var took []float64
-	for _, v := range visits {
+	for _, v := range purchases {
 		if v.outcome == sold || v.outcome == noResponse {
-			units--
+			unitsOnSale--
 		}
-		if !picked(v) {
+		if !include(v) {
 			continue
 		}
 		switch t.Buyers++; {
@@ -98,7 +98,7 @@ func summarize(visits []purchase, units int, picked func(purchase) bool) (t purc
 			t.Sold, took = t.Sold+1, append(took, 1000*(v.finishedAt-v.scheduledAt).Seconds())
 		case v.outcome == noResponse:
 			t.NoResponse++
-		case units > 0:
+		case unitsOnSale > 0:
 			t.RefusedDespiteStock++
 		}
 	}
@@ -106,4 +106,4 @@ func summarize(visits []purchase, units int, picked func(purchase) bool) (t purc
 	return t
 }
 
-func anyPurchase(purchase) bool { return true }
+func matchAnyPurchase(purchase) bool { return true }

@@ -61,7 +61,7 @@ type saleResult struct {
 }
 
 // runSale runs one sale with the given strategy.
-func (p salePlan) runSale(ctx context.Context, w *experiment.World, by strategy) (*saleResult, error) {
+func (p salePlan) runSale(ctx context.Context, w *experiment.World, by saleStrategy) (*saleResult, error) {
 	w.Logf("%s: selling %d units", by.name, p.units)
 	if err := by.addInventory(ctx, w, p.units); err != nil {
 		return nil, err
@@ -76,7 +76,7 @@ func (p salePlan) runSale(ctx context.Context, w *experiment.World, by strategy)
 		beforePartition: func() error { return chaos.Sleep(ctx, p.partitionStart()) },
 		duringPartition: func() error { return p.runPartition(ctx, w) },
 		afterPartition: func() error {
-			for chaos.Sleep(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
+			for chaos.Sleep(open, time.Second) == nil && c.soldOutStreakDuration() < 3*time.Second {
 			}
 			end()
 			_, err := w.AwaitReplication(ctx)
@@ -123,19 +123,19 @@ func (r *saleResult) runPhases(w *experiment.World, c *buyerLoad, steps [numPhas
 	return nil
 }
 
-func (r *saleResult) summarizePurchases(visits []purchase) {
-	r.Total = summarize(visits, r.Units, anyPurchase)
+func (r *saleResult) summarizePurchases(purchases []purchase) {
+	r.Total = summarize(purchases, r.Units, matchAnyPurchase)
 	for _, name := range regions() {
-		r.Regions[name] = summarize(visits, r.Units, func(v purchase) bool { return v.region == name })
+		r.Regions[name] = summarize(purchases, r.Units, func(v purchase) bool { return v.region == name })
 	}
 	begins := time.Duration(0)
 	for phase, ends := range r.phaseEnds {
-		r.Phases[phase] = summarize(visits, r.Units, func(v purchase) bool { return begins <= v.finishedAt && v.finishedAt < ends })
+		r.Phases[phase] = summarize(purchases, r.Units, func(v purchase) bool { return begins <= v.finishedAt && v.finishedAt < ends })
 		begins = ends
 	}
 	r.unitsSoldCurve.Name = r.Strategy
 	n, next := 0, time.Duration(0)
-	for _, v := range visits {
+	for _, v := range purchases {
 		if v.outcome == sold {
 			n++
 		}

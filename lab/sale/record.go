@@ -14,14 +14,14 @@ import (
 const maxCrossRegionWaitFraction, maxLatencyRatio = 0.01, 1.2
 
 func (f *experimentResults) buildRecord(p salePlan) *report.Record {
-	results := []*saleResult{f.StockSale, f.CounterSale, f.HandlePerUnitSale, f.SaleWithoutPartition}
+	results := []*saleResult{f.SaleUsingStock, f.SaleUsingCounter, f.SaleUsingUniqueNames, f.SaleWithoutPartition}
 	r := &report.Record{
 		Title: "A sale in three regions",
 		Description: fmt.Sprintf("%.0f buyers a second want one of %d units each: 90 %% in %s, 9 %% in %s and 1 %% in %s, straight at their regions. Each asks once. "+
 			"%s is cut off for %v from second %.0f on, so over the moment at which the units would run out. Buyers come until every response says that nothing is left. "+
 			"The counter is decremented, and incremented again if the result is below 0. With a handle for each unit there are %d units, and as many times fewer buyers; "+
 			"each is given the name of a free unit, so a sale is one claim. A real shop would have to search for one.",
-			p.buyersPerSecond, p.units, busyRegion, partitionedRegion, quietRegion, partitionedRegion, p.partitionDuration, p.partitionStart().Seconds(), f.HandlePerUnitSale.Units),
+			p.buyersPerSecond, p.units, highDemandRegion, partitionedRegion, lowDemandRegion, partitionedRegion, p.partitionDuration, p.partitionStart().Seconds(), f.SaleUsingUniqueNames.Units),
 		Tables: []report.Table{f.salesTable(), f.crossRegionWaitsTable(), f.Latencies.table()}, RawData: f,
 		Charts: []report.Chart{{Title: "Units sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
 	}
@@ -37,7 +37,7 @@ func (f *experimentResults) buildRecord(p salePlan) *report.Record {
 }
 
 func (f *experimentResults) addAssertions(of report.AssertionGroup) {
-	s, c, h := f.StockSale, f.CounterSale, f.HandlePerUnitSale
+	s, c, h := f.SaleUsingStock, f.SaleUsingCounter, f.SaleUsingUniqueNames
 	of.Assert(s.soldEachUnitOnce(f.UnitsLeft) && f.SaleWithoutPartition.soldEachUnitOnce(0), "a stock sells all its units and no more, though a region is cut off",
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
 		s.Total.Sold, s.Units, s.Total.NoResponse, s.Total.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
@@ -56,8 +56,8 @@ func (f *experimentResults) addAssertions(of report.AssertionGroup) {
 }
 
 // soldEachUnitOnce reports whether every unit was sold exactly once. Purchases of unknown outcome may count either way.
-func (r *saleResult) soldEachUnitOnce(left int64) bool {
-	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.UnitsByOutcome{audit.Durable: int64(r.Total.Sold), audit.Unknown: int64(r.Total.NoResponse)}, left) == nil
+func (r *saleResult) soldEachUnitOnce(unitsRemaining int64) bool {
+	return audit.CheckSoldOut(r.Strategy, int64(r.Units), audit.UnitsByOutcome{audit.Durable: int64(r.Total.Sold), audit.Unknown: int64(r.Total.NoResponse)}, unitsRemaining) == nil
 }
 
 func (r *saleResult) totalCrossRegionWaits() uint64 {
@@ -71,7 +71,7 @@ func (f *experimentResults) salesTable() report.Table {
 		Caption: "The sales, by when and where buyers got their responses. Times are of the sales, in ms from when each buyer was due.",
 		Header:  []string{"way", "part", "buyers", "sold", "refused although units were left", "no response", "p50", "p99", "longest"},
 	}
-	for _, r := range []*saleResult{f.StockSale, f.CounterSale, f.HandlePerUnitSale, f.SaleWithoutPartition} {
+	for _, r := range []*saleResult{f.SaleUsingStock, f.SaleUsingCounter, f.SaleUsingUniqueNames, f.SaleWithoutPartition} {
 		add := func(part string, s purchaseStats) {
 			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.NoResponse, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.Max))
 		}
@@ -94,7 +94,7 @@ func (f *experimentResults) crossRegionWaitsTable() report.Table {
 		Header:  []string{"part", "sold", "waited"},
 	}
 	for phase, name := range phaseNames() {
-		t.Add(name, f.StockSale.Phases[phase].Sold, f.StockSale.CrossRegionWaits[phase])
+		t.Add(name, f.SaleUsingStock.Phases[phase].Sold, f.SaleUsingStock.CrossRegionWaits[phase])
 	}
 	t.Add("the sale without a cut", f.SaleWithoutPartition.Total.Sold, f.SaleWithoutPartition.totalCrossRegionWaits())
 	return t
@@ -102,7 +102,7 @@ func (f *experimentResults) crossRegionWaitsTable() report.Table {
 
 func (t *latencyComparison) table() report.Table {
 	table := report.Table{
-		Caption: fmt.Sprintf("Writes to one key at the rate of the sale, in %d turns of %v each. Times are in ms: the median of the turns, and their range.", len(t.StockPurchases), alternationInterval),
+		Caption: fmt.Sprintf("Writes to one key at the rate of the sale, in %d turns of %v each. Times are in ms: the median of the turns, and their range.", len(t.StockPurchases), workloadSwitchInterval),
 		Header:  []string{"write", "acknowledged", "not", "p50", "p99"},
 	}
 	for i, of := range [][]purchaseStats{t.StockPurchases, t.CounterIncrements} {

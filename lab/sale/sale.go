@@ -44,17 +44,17 @@ func Experiment() experiment.Experiment {
 }
 
 // The regions, in descending order of demand.
-const busyRegion, partitionedRegion, quietRegion = "us", "eu", "ap"
+const highDemandRegion, partitionedRegion, lowDemandRegion = "us", "eu", "ap"
 
-func regions() []string { return []string{busyRegion, partitionedRegion, quietRegion} }
+func regions() []string { return []string{highDemandRegion, partitionedRegion, lowDemandRegion} }
 
 // experimentResults holds the measurements of one run.
 type experimentResults struct {
 	Latencies            latencyComparison `json:"turns"`
 	SaleWithoutPartition *saleResult       `json:"stock_without_a_cut"`
-	StockSale            *saleResult       `json:"stock"`
-	CounterSale          *saleResult       `json:"counter"`
-	HandlePerUnitSale    *saleResult       `json:"handles"`
+	SaleUsingStock       *saleResult       `json:"stock"`
+	SaleUsingCounter     *saleResult       `json:"counter"`
+	SaleUsingUniqueNames *saleResult       `json:"handles"`
 	UnitsLeft            int64             `json:"left"` // the units left in the stock after the sale
 	StateDifference      string            `json:"difference"`
 }
@@ -85,16 +85,16 @@ func (f *experimentResults) measure(ctx context.Context, w *experiment.World, p 
 	if f.SaleWithoutPartition, err = (salePlan{units: p.units, buyersPerSecond: p.buyersPerSecond}).runSale(ctx, w, calm); err != nil {
 		return err
 	}
-	if f.StockSale, err = p.runSale(ctx, w, stockStrategy("sale")); err != nil {
+	if f.SaleUsingStock, err = p.runSale(ctx, w, stockStrategy("sale")); err != nil {
 		return err
 	}
 	if f.UnitsLeft, err = unitsLeft(w, "sale"); err != nil {
 		return err
 	}
-	if f.CounterSale, err = p.runSale(ctx, w, counterStrategy("sale")); err != nil {
+	if f.SaleUsingCounter, err = p.runSale(ctx, w, counterStrategy("sale")); err != nil {
 		return err
 	}
-	if f.HandlePerUnitSale, err = p.scaledToUnits(w.Int("handles")).runSale(ctx, w, handlePerUnitStrategy("sale")); err != nil {
+	if f.SaleUsingUniqueNames, err = p.scaledToUnits(w.Int("handles")).runSale(ctx, w, uniqueNamePerUnitStrategy("sale")); err != nil {
 		return err
 	}
 	f.StateDifference = w.StateDifference(ctx)

@@ -36,24 +36,24 @@ func outcomeOf(err error) purchaseOutcome {
 	return noResponse
 }
 
-// strategy is one way to implement a sale.
-type strategy struct {
+// saleStrategy is one way to implement a sale.
+type saleStrategy struct {
 	name         string
 	addInventory func(ctx context.Context, w *experiment.World, units int) error
 	buy          func(at *client.Client, buyer int) purchaseOutcome
 }
 
-// writeAndAwaitReplication sends r to busyRegion and waits until all regions have applied it.
+// writeAndAwaitReplication sends r to highDemandRegion and waits until all regions have applied it.
 func writeAndAwaitReplication(ctx context.Context, w *experiment.World, r request.Request) error {
-	if _, err := w.Regions[busyRegion].Call(r); err != nil {
+	if _, err := w.Regions[highDemandRegion].Call(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 	}
 	_, err := w.AwaitReplication(ctx)
 	return err
 }
 
-func stockStrategy(key string) strategy {
-	return strategy{
+func stockStrategy(key string) saleStrategy {
+	return saleStrategy{
 		name: "stock",
 		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
 			return writeAndAwaitReplication(ctx, w, request.AddStock(key, int64(units)))
@@ -79,28 +79,28 @@ func unitsLeft(w *experiment.World, key string) (most int64, err error) {
 
 // counterStrategy returns a strategy that decrements a counter, and increments it again if the result is negative. In a
 // single database this would never oversell.
-func counterStrategy(key string) strategy {
-	return strategy{
+func counterStrategy(key string) saleStrategy {
+	return saleStrategy{
 		name: "counter",
 		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
-			return writeAndAwaitReplication(ctx, w, request.Add(key, int64(units)))
+			return writeAndAwaitReplication(ctx, w, request.AddToCounter(key, int64(units)))
 		},
 		buy: func(at *client.Client, _ int) purchaseOutcome {
-			a, err := at.Call(request.Add(key, -1))
+			a, err := at.Call(request.AddToCounter(key, -1))
 			if err != nil || a.Value[0] != '-' {
 				return outcomeOf(err)
 			}
-			_, _ = at.Call(request.Add(key, 1)) // undo the decrement; a failure is ignored, because it cannot cause overselling
+			_, _ = at.Call(request.AddToCounter(key, 1)) // undo the decrement; a failure is ignored, because it cannot cause overselling
 			return soldOut
 		},
 	}
 }
 
-// handlePerUnitStrategy returns a strategy that represents each unit by a handle (unique name), which the buyer claims. Each buyer
+// uniqueNamePerUnitStrategy returns a strategy that represents each unit by a handle (unique name), which the buyer claims. Each buyer
 // is given an unclaimed name, so a sale costs one request; a real shop would have to search for a free name.
-func handlePerUnitStrategy(prefix string) strategy {
+func uniqueNamePerUnitStrategy(prefix string) saleStrategy {
 	var free chan string
-	return strategy{
+	return saleStrategy{
 		name: "handles",
 		addInventory: func(ctx context.Context, w *experiment.World, units int) error {
 			free = make(chan string, units)

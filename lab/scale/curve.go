@@ -27,7 +27,7 @@ type sweepSetting struct {
 	load           load.Load
 }
 
-func parameterSweeps(world *topology.Topology, load load.Load, rates []float64, rows, values []int) []parameterSweep {
+func parameterSweeps(world *topology.Topology, load load.Load, rates []float64, rowCounts, valueSizes []int) []parameterSweep {
 	at := func(x float64) sweepSetting { return sweepSetting{parameterValue: x, world: world, load: load} }
 	rate := parameterSweep{name: "rate", title: "the rate that is offered", axis: report.Axis{Label: "writes/s offered"}}
 	for _, n := range rates {
@@ -38,17 +38,17 @@ func parameterSweeps(world *topology.Topology, load load.Load, rates []float64, 
 	regions := parameterSweep{name: "regions", title: "the number of regions", axis: report.Axis{Label: "regions"}}
 	for n := 1; n <= len(world.Regions); n++ {
 		s := at(float64(n))
-		s.world = withFirstRegions(world, n)
+		s.world = limitRegionCount(world, n)
 		regions.settings = append(regions.settings, s)
 	}
 	present := parameterSweep{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", LogScale: true}}
-	for _, n := range rows {
+	for _, n := range rowCounts {
 		s := at(float64(n))
 		s.preloadedRows, s.load.KeyCount = n, n
 		present.settings = append(present.settings, s)
 	}
 	size := parameterSweep{name: "values", title: "the size of a value", axis: report.Axis{Label: "bytes", LogScale: true}}
-	for _, n := range values {
+	for _, n := range valueSizes {
 		s := at(float64(n))
 		s.load.ValueBytes = n
 		size.settings = append(size.settings, s)
@@ -70,9 +70,9 @@ func selectSweeps(all []parameterSweep, names []string) ([]parameterSweep, error
 	return slices.DeleteFunc(all, func(c parameterSweep) bool { return len(names) > 0 && !slices.Contains(names, c.name) }), nil
 }
 
-// withFirstRegions returns a copy of the topology with only its first n regions. The shards of handles (unique names) are
+// limitRegionCount returns a copy of the topology with only its first n regions. The shards of handles (unique names) are
 // divided evenly among those regions.
-func withFirstRegions(world *topology.Topology, n int) *topology.Topology {
+func limitRegionCount(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]
 	names := w.RegionNames()

@@ -38,7 +38,7 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 }
 
 // putRange writes the keys in the inclusive range [from, to] in batches.
-func putRange(ctx context.Context, region *client.Client, from, to int, written func()) error {
+func putRange(ctx context.Context, region *client.Client, from, to int, afterBatch func()) error {
 	var lines, response bytes.Buffer
 	for ; from <= to; from += rowsPerBatch {
 		if ctx.Err() != nil {
@@ -56,7 +56,7 @@ func putRange(ctx context.Context, region *client.Client, from, to int, written 
 		if n := bytes.Count(response.Bytes(), []byte(`"status":200`)); n != last-from+1 {
 			return fmt.Errorf("%d of the rows %d to %d were written: %.200s", n, from, last, response.Bytes())
 		}
-		written()
+		afterBatch()
 	}
 	return nil
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func buildRecord(c parameterSweep, points []*sweepPoint, steady float64) *report.Record {
+func buildRecord(c parameterSweep, points []*sweepPoint, steadyRate float64) *report.Record {
 	r := &report.Record{
 		Name: "scale-" + c.name, Title: "Throughput and latency against " + c.title,
 		Description: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
 			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
-			"%.0f writes/s, or of the rate that changes.", len(points[0].PeakRateTrials), points[0].PeakRateTrials[0].Load.Duration, steady),
+			"%.0f writes/s, or of the rate that changes.", len(points[0].PeakRateTrials), points[0].PeakRateTrials[0].Load.Duration, steadyRate),
 		Tables: []report.Table{resultsTable(c, points)}, Charts: charts(c, points), RawData: points,
 	}
 	var trials []*load.Trial

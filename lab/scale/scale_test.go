@@ -21,7 +21,7 @@ func TestFirst_IsAWorld(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := 1; n <= len(world.Regions); n++ {
-		w := withFirstRegions(world, n)
+		w := limitRegionCount(world, n)
 		if err := w.Validate(); err != nil {
 			t.Errorf("%d regions: %v", n, err)
 		}

@@ -42,9 +42,9 @@ func getPage(c *client.Client, path string) ([]byte, error) {
 	return body.Bytes(), nil
 }
 
-// SearchLogs looks for marker strings in all log entries that a region serves at /log, including those replicated from
+// SearchReplicationLogs looks for marker strings in all log entries that a region serves at /log, including those replicated from
 // other regions.
-func (t MarkerPrefix) SearchLogs(c *client.Client, found MarkerSet) error {
+func (t MarkerPrefix) SearchReplicationLogs(c *client.Client, found MarkerSet) error {
 	var status region.Status
 	if err := c.Get("/status", &status); err != nil {
 		return err

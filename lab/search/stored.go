@@ -20,7 +20,7 @@ func (t MarkerPrefix) SearchTables(ctx context.Context, db *sql.DB, in func(tabl
 	}
 	for _, table := range names {
 		texts, err := queryStrings(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.markerRegexp())
-		if err != nil && !isDropped(ctx, db, table) {
+		if err != nil && !isTableDropped(ctx, db, table) {
 			return fmt.Errorf("search the table %s: %w", table, err)
 		}
 		for _, text := range texts {
@@ -30,8 +30,8 @@ func (t MarkerPrefix) SearchTables(ctx context.Context, db *sql.DB, in func(tabl
 	return nil
 }
 
-// isDropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
-func isDropped(ctx context.Context, db *sql.DB, table string) (is bool) {
+// isTableDropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
+func isTableDropped(ctx context.Context, db *sql.DB, table string) (is bool) {
 	return db.QueryRowContext(ctx, "select to_regclass($1) is null", table).Scan(&is) == nil && is
 }
 
@@ -52,8 +52,8 @@ func queryStrings(ctx context.Context, db *sql.DB, query string, args ...any) (v
 }
 
 // SearchProcessLogs looks for marker strings in the log files of a region's processes.
-func (t MarkerPrefix) SearchProcessLogs(state, region string, found MarkerSet) error {
-	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
+func (t MarkerPrefix) SearchProcessLogs(stateDir, region string, found MarkerSet) error {
+	files, err := filepath.Glob(filepath.Join(stateDir, "log", "*-"+region+".log"))
 	for _, file := range files {
 		err = errors.Join(err, t.SearchFiles(file, found))
 	}

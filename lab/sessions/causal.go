@@ -28,7 +28,7 @@ causal wait is switched off, with the same pairs: then the reads prove nothing. 
 
 For example: pangea exp causal, or pangea exp causal -short`
 
-// Causal returns the experiment that checks causal consistency. A client reads write A and then writes B, which reaches
+// CausalityExperiment returns the experiment that checks causal consistency. A client reads write A and then writes B, which reaches
 // a third region long before A does.
 //
 //	us ── A ─(near)─▶ eu: a client reads A, then writes B
@@ -36,7 +36,7 @@ For example: pangea exp causal, or pangea exp causal -short`
 //
 // The reader reads A only after it has seen B. Nothing deletes A, so if A is missing then, it was also missing when B
 // became visible. In the opposite order, A could arrive between the two reads.
-func Causal() experiment.Experiment {
+func CausalityExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "causal",
 		Usage: "let an effect come before its cause, and read both, with the causal wait and without",
@@ -68,28 +68,28 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	r := causalRecord(findings)
+	r := buildCausalityReport(findings)
 	r.Network = report.Network{RTT: latencyMatrix(l.BaseTopology()), Jitter: l.BaseTopology().Jitter}
 	return l.SaveRecord(r)
 }
 
 // The regions that make the first write, make the write that depends on it, and read both.
-const causeRegion, effectRegion, observerRegion = "us", "eu", "ap"
+const firstWriteRegion, dependentWriteRegion, observerRegion = "us", "eu", "ap"
 
 // Round-trip times, chosen so that a dependent write reaches the observer region long before the write that it depends
 // on.
 const nearRTT, farRTT = 20 * time.Millisecond, 800 * time.Millisecond
 
-// rtts returns the round-trip times between the three regions.
-func rtts() map[[2]string]time.Duration {
-	return map[[2]string]time.Duration{{causeRegion, effectRegion}: nearRTT, {effectRegion, observerRegion}: nearRTT, {causeRegion, observerRegion}: farRTT}
+// rttByRegionPair returns the round-trip times between the three regions.
+func rttByRegionPair() map[[2]string]time.Duration {
+	return map[[2]string]time.Duration{{firstWriteRegion, dependentWriteRegion}: nearRTT, {dependentWriteRegion, observerRegion}: nearRTT, {firstWriteRegion, observerRegion}: farRTT}
 }
 
 // latencyMatrix returns the topology's round-trip times, with this experiment's values for the three regions that it
 // uses.
 func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 	all := maps.Clone(world.RTT)
-	for pair, rtt := range rtts() {
+	for pair, rtt := range rttByRegionPair() {
 		delete(all, pair[1]+"-"+pair[0])
 		all[pair[0]+"-"+pair[1]] = rtt
 	}
@@ -113,16 +113,16 @@ type CausalityResults struct {
 func measureCausality(ctx context.Context, w *experiment.World) (f *CausalityResults, err error) {
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
-	for pair, rtt := range rtts() {
+	for pair, rtt := range rttByRegionPair() {
 		if err := network.SetLatency(ctx, pair[0], pair[1], rtt, min(w.Topology.Jitter, rtt)); err != nil {
 			return nil, err
 		}
 	}
-	p, n := regionClients{w.Regions[causeRegion], w.Regions[effectRegion], w.Regions[observerRegion]}, w.Int("pairs")
+	p, n := regionClients{w.Regions[firstWriteRegion], w.Regions[dependentWriteRegion], w.Regions[observerRegion]}, w.Int("pairs")
 	f = &CausalityResults{CausalWaitEnabled: !w.Topology.Guards.CausalWaitOff()}
-	f.Observations = runPaced(ctx, w, "pairs", n, func(i int) Observation { return p.runPair(ctx, generatePair(w.Seed(), i)) })
-	f.SelfTestPassed = p.detectsInversion(ctx, generatePair(w.Seed(), n))
-	removals := runPaced(ctx, w, "removals", max(1, n/10), func(i int) tagRemoval { return p.addThenRemoveTag(ctx, tagWriteToRemove(w.Seed(), i)) })
+	f.Observations = runPaced(ctx, w, "pairs", n, func(i int) Observation { return p.writeAndObservePair(ctx, generatePair(w.Seed(), i)) })
+	f.SelfTestPassed = p.detectsInjectedViolation(ctx, generatePair(w.Seed(), n))
+	removals := runPaced(ctx, w, "removals", max(1, n/10), func(i int) tagRemoval { return p.addThenRemoveTag(ctx, newTagAddition(w.Seed(), i)) })
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -133,14 +133,14 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *CausalityRes
 		return nil, err
 	}
 	f.StateDifference = w.StateDifference(ctx)
-	f.SelfTestPassed = f.SelfTestPassed && p.detectsResurrection(removals)
+	f.SelfTestPassed = f.SelfTestPassed && p.detectsReaddedTag(removals)
 	return f, ctx.Err()
 }
 
 // runPaced starts do(0) to do(n-1) in goroutines at -rate, and returns the results of the calls that started before ctx
 // was cancelled.
-func runPaced[T any](ctx context.Context, w *experiment.World, what string, n int, do func(int) T) []T {
-	bar := progress.Start(w.Out(), what, n)
+func runPaced[T any](ctx context.Context, w *experiment.World, label string, n int, do func(int) T) []T {
+	bar := progress.Start(w.Out(), label, n)
 	defer bar.End()
 	all, begun := make([]T, n), 0
 	var doing sync.WaitGroup
@@ -183,7 +183,7 @@ type regionClients struct{ cause, effect, observer *client.Client }
 
 // writeAndObservePair makes a write in one region. Once a second region shows it, the dependent write is made there.
 // The result is the order in which a third region shows the two.
-func (p regionClients) runPair(ctx context.Context, at causalPair) Observation {
+func (p regionClients) writeAndObservePair(ctx context.Context, at causalPair) Observation {
 	sight := Observation{A: at.a.class, B: at.b.class}
 	if !at.a.send(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.send(p.effect) {
 		return sight
@@ -197,19 +197,19 @@ func (p regionClients) runPair(ctx context.Context, at causalPair) Observation {
 
 // observeOrder waits until the observer region shows the pair's dependent write, and then checks whether it also shows the
 // cause.
-func (p regionClients) observeOrder(ctx context.Context, at causalPair, sight *Observation) {
+func (p regionClients) observeOrder(ctx context.Context, at causalPair, observation *Observation) {
 	acknowledgedAt := time.Now()
 	if !at.b.awaitVisible(ctx, p.observer) {
 		return
 	}
-	sight.Behind = time.Since(acknowledgedAt)
+	observation.Behind = time.Since(acknowledgedAt)
 	there, err := at.a.visibleAt(p.observer)
-	sight.Complete, sight.Inverted = err == nil, err == nil && !there
+	observation.Complete, observation.Inverted = err == nil, err == nil && !there
 }
 
-// detectsInversion is a self-test. It makes the pair's dependent write without its cause, and reports whether
+// detectsInjectedViolation is a self-test. It makes the pair's dependent write without its cause, and reports whether
 // observeOrder detects the violation.
-func (p regionClients) detectsInversion(ctx context.Context, at causalPair) bool {
+func (p regionClients) detectsInjectedViolation(ctx context.Context, at causalPair) bool {
 	var sight Observation
 	if at.b.send(p.effect) {
 		p.observeOrder(ctx, at, &sight)

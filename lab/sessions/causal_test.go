@@ -45,9 +45,9 @@ func TestCausal_Claims(t *testing.T) {
 		found := flawless()
 		spoil(found[0], found[1])
 		if want == "" {
-			reporttest.WantFailedClaims(t, causalRecord(found))
+			reporttest.WantFailedClaims(t, buildCausalityReport(found))
 		} else {
-			reporttest.WantFailedClaims(t, causalRecord(found), want)
+			reporttest.WantFailedClaims(t, buildCausalityReport(found), want)
 		}
 	}
 }
@@ -55,11 +55,11 @@ func TestCausal_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestCausal_Claims_OfNothingAreBroken(t *testing.T) {
 	on, off := &CausalityResults{CausalWaitEnabled: true, StateDifference: "?"}, &CausalityResults{StateDifference: "?"}
-	reporttest.WantAllClaimsFailed(t, causalRecord([]*CausalityResults{on, off}))
+	reporttest.WantAllClaimsFailed(t, buildCausalityReport([]*CausalityResults{on, off}))
 }
 
 func TestCausal_SumsUpByClasses(t *testing.T) {
-	r := causalRecord(flawless()[1:])
+	r := buildCausalityReport(flawless()[1:])
 	if got := strings.Join(r.Tables[0].Rows[0], " "); got != "off 100 100 25 (25.0 %) 50 99 1000 1000 10 9 0" {
 		t.Errorf("got %s", got)
 	}

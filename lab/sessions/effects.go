@@ -9,9 +9,9 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// causalRecord returns the result record of the causality experiment, which compares runs with causal ordering enabled
+// buildCausalityReport returns the result record of the causality experiment, which compares runs with causal ordering enabled
 // and disabled.
-func causalRecord(findings []*CausalityResults) *report.Record {
+func buildCausalityReport(findings []*CausalityResults) *report.Record {
 	r := &report.Record{
 		Title: "A cause and its effect, where the effect comes first",
 		Description: fmt.Sprintf("A is written in %s; a client in %s reads it, and then writes B; a client in %s reads B as soon as it is shown, and then A. "+
@@ -19,13 +19,13 @@ func causalRecord(findings []*CausalityResults) *report.Record {
 			"Behind: from the acknowledgement of B until %s shows it: what the causal wait costs. Alone: how long B is shown without A. "+
 			"The removals are of tags that %s added and %s saw and removed, and %s receives the removals first: a check of what merges make of another order (I7), wait or no wait. "+
 			"The switch does not reach them: an entry always waits for the adds that it takes away, since a set keeps no trace of what is removed.",
-			causeRegion, effectRegion, observerRegion, farRTT, effectRegion, nearRTT, observerRegion, causeRegion, effectRegion, observerRegion),
+			firstWriteRegion, dependentWriteRegion, observerRegion, farRTT, dependentWriteRegion, nearRTT, observerRegion, firstWriteRegion, dependentWriteRegion, observerRegion),
 		RawData: findings,
 	}
 	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
 	chart := report.Chart{Title: "From the acknowledgement of B until " + observerRegion + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
-		complete, inverted := f.countInversions(workload.MergeableClasses(), workload.MergeableClasses())
+		complete, inverted := f.countCausalityViolations(workload.MergeableClasses(), workload.MergeableClasses())
 		behind, alone := f.visibilityDelays()
 		r.AcknowledgedWrites += uint64(2*complete + 2*f.TagsRemoved)
 		pairs.Add(report.OnOff(f.CausalWaitEnabled), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
@@ -37,13 +37,13 @@ func causalRecord(findings []*CausalityResults) *report.Record {
 		chart.Curves = append(chart.Curves, curve)
 		f.addAssertions(r.AssertionGroup("causal wait "+report.OnOff(f.CausalWaitEnabled)+": "), complete, inverted)
 	}
-	r.Tables, r.Charts = []report.Table{pairs, inversionsByClass(findings)}, []report.Chart{chart}
+	r.Tables, r.Charts = []report.Table{pairs, violationsByClassTable(findings)}, []report.Chart{chart}
 	return r
 }
 
-// countInversions returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
+// countCausalityViolations returns how many write pairs were fully observed, and how many of those showed the effect before its cause. The
 // two arguments select the data classes of the cause and of the effect.
-func (f *CausalityResults) countInversions(a, b []workload.DataClass) (complete, inverted int) {
+func (f *CausalityResults) countCausalityViolations(a, b []workload.DataClass) (complete, inverted int) {
 	for _, s := range f.Observations {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
 			if complete++; s.Inverted {
@@ -56,17 +56,17 @@ func (f *CausalityResults) countInversions(a, b []workload.DataClass) (complete,
 
 // visibilityDelays returns how long dependent writes took to become visible, in ascending order. It also returns how
 // long any were visible before the writes that they depend on.
-func (f *CausalityResults) visibilityDelays() (behind, alone []float64) {
+func (f *CausalityResults) visibilityDelays() (untilVisibleMillis, withoutCauseMillis []float64) {
 	for _, s := range f.Observations {
 		if s.Complete {
-			behind = append(behind, 1000*s.Behind.Seconds())
+			untilVisibleMillis = append(untilVisibleMillis, 1000*s.Behind.Seconds())
 		}
 		if s.Inverted {
-			alone = append(alone, 1000*s.Alone.Seconds())
+			withoutCauseMillis = append(withoutCauseMillis, 1000*s.Alone.Seconds())
 		}
 	}
-	slices.Sort(behind)
-	return behind, alone
+	slices.Sort(untilVisibleMillis)
+	return untilVisibleMillis, withoutCauseMillis
 }
 
 // quantileCells formats the median and p99 of ms as table cells.
@@ -90,9 +90,9 @@ func (f *CausalityResults) addAssertions(of report.AssertionGroup, complete, inv
 	of.AssertConverged(f.StateDifference)
 }
 
-// inversionsByClass returns a table of how often an effect was visible before its cause, for each combination of the
+// violationsByClassTable returns a table of how often an effect was visible before its cause, for each combination of the
 // two writes' data classes.
-func inversionsByClass(findings []*CausalityResults) report.Table {
+func violationsByClassTable(findings []*CausalityResults) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",
 		Header:  append([]string{"causal wait", "A"}, workload.ClassNames(workload.MergeableClasses())...),
@@ -102,7 +102,7 @@ func inversionsByClass(findings []*CausalityResults) report.Table {
 		for _, a := range classes {
 			row := []string{report.OnOff(f.CausalWaitEnabled), a.String()}
 			for _, b := range classes {
-				complete, inverted := f.countInversions([]workload.DataClass{a}, []workload.DataClass{b})
+				complete, inverted := f.countCausalityViolations([]workload.DataClass{a}, []workload.DataClass{b})
 				row = append(row, fmt.Sprintf("%d of %d", inverted, complete))
 			}
 			t.Add(row)

@@ -28,13 +28,13 @@ type numberedWrite struct {
 	number int
 }
 
-// writeContent returns the content of the n-th write to a key, by which a later read can recognise that write.
-func writeContent(n int) workload.WritePayload {
+// payloadOfWrite returns the content of the n-th write to a key, by which a later read can recognise that write.
+func payloadOfWrite(n int) workload.WritePayload {
 	return workload.WritePayload{UniqueValue: strconv.Itoa(n), PrefsField: "field", Increment: 1}
 }
 
 func (i numberedWrite) writeRequest() request.Request {
-	_, write := i.class.BuildWrite(i.key, writeContent(i.number))
+	_, write := i.class.BuildWrite(i.key, payloadOfWrite(i.number))
 	return write
 }
 
@@ -44,7 +44,7 @@ func (i numberedWrite) readRequest() request.Request { return request.Read(i.cla
 func (i numberedWrite) reflectedIn(a request.Response) bool {
 	marks := make([]workload.WritePayload, i.number)
 	for n := range marks {
-		marks[n] = writeContent(n + 1)
+		marks[n] = payloadOfWrite(n + 1)
 	}
 	return i.class.MatchesWrites(a, marks...)
 }

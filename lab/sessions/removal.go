@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// tagRemoval is a tag that causeRegion adds, and that effectRegion removes after seeing it.
+// tagRemoval is a tag that firstWriteRegion adds, and that dependentWriteRegion removes after seeing it.
 type tagRemoval struct {
 	numberedWrite
 	acknowledged     bool // both the add and the removal were acknowledged
 	arrivedBeforeAdd bool // the observer stored the removal before the add
 }
 
-func tagWriteToRemove(seed uint64, i int) numberedWrite {
+func newTagAddition(seed uint64, i int) numberedWrite {
 	return numberedWrite{workload.Tags, fmt.Sprintf("causal-%d-gone-%d", seed, i), 1}
 }
 
@@ -29,29 +29,29 @@ func (p regionClients) addThenRemoveTag(ctx context.Context, i numberedWrite) ta
 	if err != nil || !i.awaitVisible(ctx, p.effect) {
 		return r
 	}
-	removed, err := p.effect.Call(request.RemoveTag(i.key, writeContent(i.number).UniqueValue))
+	removed, err := p.effect.Call(request.RemoveTag(i.key, payloadOfWrite(i.number).UniqueValue))
 	if err == nil {
-		r.acknowledged, r.arrivedBeforeAdd = true, p.observerStoresFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
+		r.acknowledged, r.arrivedBeforeAdd = true, p.observerReceivesInOrder(ctx, logPositionOfWrite(removed, dependentWriteRegion), logPositionOfWrite(added, firstWriteRegion))
 	}
 	return r
 }
 
-// writePosition returns the position of a write in the log of the region that accepted it, taken from the version
+// logPositionOfWrite returns the position of a write in the log of the region that accepted it, taken from the version
 // vector in the write's response.
-func writePosition(a request.Response, region string) crdt.Vector {
+func logPositionOfWrite(a request.Response, region string) crdt.Vector {
 	v, _ := crdt.ParseVector(a.Vector) // a region's response always has a valid vector
 	return meter.FilterByRegion(v, region)
 }
 
 // observerReceivesInOrder reports whether the observer region stores the two log positions in the given order.
-func (p regionClients) observerStoresFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
+func (p regionClients) observerReceivesInOrder(ctx context.Context, earlier, later crdt.Vector) (inOrder bool) {
 	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
 		stored, err := meter.StoredVector(p.observer)
-		has, hasOther := stored.Covers(one), stored.Covers(other)
-		first = has && !hasOther
+		has, hasOther := stored.Covers(earlier), stored.Covers(later)
+		inOrder = has && !hasOther
 		return has || hasOther, err
 	})
-	return err == nil && first
+	return err == nil && inOrder
 }
 
 // countResurrections counts the removed tags, and how many of them some region still shows.
@@ -84,8 +84,8 @@ func (p regionClients) anyRegionShowsTag(i numberedWrite) (bool, error) {
 	return false, nil
 }
 
-// detectsResurrection is a self-test. It adds a removed tag again, and reports whether anyRegionShowsTag finds the tag.
-func (p regionClients) detectsResurrection(removals []tagRemoval) bool {
+// detectsReaddedTag is a self-test. It adds a removed tag again, and reports whether anyRegionShowsTag finds the tag.
+func (p regionClients) detectsReaddedTag(removals []tagRemoval) bool {
 	for _, r := range removals {
 		if r.acknowledged && r.send(p.cause) {
 			back, err := p.anyRegionShowsTag(r.numberedWrite)

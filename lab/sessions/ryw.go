@@ -20,19 +20,19 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-const rywHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Clients
+const readYourWritesHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Clients
 write, and read what they wrote at once: in their region, in another one, and in another
 one with the version vector of the write sent along. It exits with 1 if the first or the
 last ever miss their own write, or if the second never do: then the reads prove nothing.
 
 For example: pangea exp ryw, or pangea exp ryw -short`
 
-// ReadYourWrites returns the experiment that checks read-your-writes consistency.
-func ReadYourWrites() experiment.Experiment {
+// ReadYourWritesExperiment returns the experiment that checks read-your-writes consistency.
+func ReadYourWritesExperiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:                 "ryw",
 		Usage:                "read one's own writes, pinned to a region and hopping between two",
-		Help:                 rywHelp,
+		Help:                 readYourWritesHelp,
 		Flags:                []cli.Flag{&cli.IntFlag{Name: "writes", Value: 2000, Usage: "of each client, of which there are two in a region"}},
 		ShortRunFlags:        map[string]string{"writes": "200"},
 		SupportsRunningWorld: true,
@@ -40,7 +40,7 @@ func ReadYourWrites() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				var counts []*ReadStats
-				for i, mode := range []ReadMode{SameRegion, OtherRegion, OtherRegionWithVector} {
+				for i, mode := range []ReadMode{SameRegion, OtherRegion, OtherRegionWithVersionVector} {
 					c := &ReadStats{Mode: mode}
 					c.measure(ctx, w, fmt.Sprintf("ryw-%d-%d", w.Seed(), i))
 					counts = append(counts, c)
@@ -48,7 +48,7 @@ func ReadYourWrites() experiment.Experiment {
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				return l.SaveRecord(rywRecord(counts))
+				return l.SaveRecord(buildReadYourWritesReport(counts))
 			})
 		},
 	}
@@ -59,9 +59,9 @@ type ReadMode string
 
 // The ways in which a client reads back its own writes.
 const (
-	SameRegion            ReadMode = "pinned to its region"
-	OtherRegion           ReadMode = "reading from another region"
-	OtherRegionWithVector ReadMode = "reading from another region, with the vector of its write"
+	SameRegion                   ReadMode = "pinned to its region"
+	OtherRegion                  ReadMode = "reading from another region"
+	OtherRegionWithVersionVector ReadMode = "reading from another region, with the vector of its write"
 )
 
 // ReadStats counts the outcomes of the reads in one mode.
@@ -118,7 +118,7 @@ func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, hig
 		return false
 	}
 	read := own.readRequest()
-	if c.Mode == OtherRegionWithVector {
+	if c.Mode == OtherRegionWithVersionVector {
 		read.MinVector = written.Vector
 	}
 	response, err := at.Call(read)
@@ -157,7 +157,7 @@ func (c *ReadStats) increment(to *int) {
 	*to++
 }
 
-func rywRecord(counts []*ReadStats) *report.Record {
+func buildReadYourWritesReport(counts []*ReadStats) *report.Record {
 	r := &report.Record{
 		Title: "Reading one's own writes, in one region and across two",
 		Description: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
@@ -171,7 +171,7 @@ func rywRecord(counts []*ReadStats) *report.Record {
 		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.staleCount(), 100*float64(c.staleCount())/float64(max(c.Reads, 1))), c.NonMonotonic, c.Refused, c.Failed)
 		c.addAssertions(r.AssertionGroup("").InSummary())
 	}
-	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}
+	r.Tables, r.Charts = []report.Table{t}, []report.Chart{staleReadsChart(counts)}
 	return r
 }
 
@@ -183,14 +183,14 @@ func (c *ReadStats) addAssertions(r report.AssertionGroup) {
 		r.Assert(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.staleCount()))
 	case OtherRegion:
 		r.AssertTiming(!slices.Contains(c.StaleByClass[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.StaleByClass, c.Reads)
-	case OtherRegionWithVector:
+	case OtherRegionWithVersionVector:
 		r.Assert(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.staleCount()))
 		r.AssertTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 
-// rywChart plots the number of stale reads for each data class, with one curve per read mode.
-func rywChart(counts []*ReadStats) report.Chart {
+// staleReadsChart plots the number of stale reads for each data class, with one curve per read mode.
+func staleReadsChart(counts []*ReadStats) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {
 		curve := report.Curve{Name: string(n.Mode), ShowPoints: true}

@@ -11,12 +11,12 @@ func sound() []*ReadStats {
 	return []*ReadStats{
 		{Mode: SameRegion, Reads: 400},
 		{Mode: OtherRegion, Reads: 400, StaleByClass: [4]int{90, 91, 92, 93}},
-		{Mode: OtherRegionWithVector, Reads: 399, Refused: 1},
+		{Mode: OtherRegionWithVersionVector, Reads: 399, Refused: 1},
 	}
 }
 
 func TestRYW_Claims(t *testing.T) {
-	reporttest.WantFailedClaims(t, rywRecord(sound()))
+	reporttest.WantFailedClaims(t, buildReadYourWritesReport(sound()))
 	const (
 		pinned  = "a client that uses one region always reads its own writes"
 		hopping = "a client that switches regions gets stale reads in every class"
@@ -39,12 +39,12 @@ func TestRYW_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f[test.mode])
-		reporttest.WantFailedClaims(t, rywRecord(f), test.want)
+		reporttest.WantFailedClaims(t, buildReadYourWritesReport(f), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRYW_OfNothingHoldsNothing(t *testing.T) {
-	nothing := []*ReadStats{{Mode: SameRegion}, {Mode: OtherRegion}, {Mode: OtherRegionWithVector}}
-	reporttest.WantAllClaimsFailed(t, rywRecord(nothing))
+	nothing := []*ReadStats{{Mode: SameRegion}, {Mode: OtherRegion}, {Mode: OtherRegionWithVersionVector}}
+	reporttest.WantAllClaimsFailed(t, buildReadYourWritesReport(nothing))
 }

@@ -20,7 +20,7 @@ const (
 )
 
 // buildRecord returns the results of the soak test t. maxMemoryBytes is the limit for each region.
-func buildRecord(t *load.Trial, memory float64, difference string) *report.Record {
+func buildRecord(t *load.Trial, maxMemoryBytes float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),
 		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
@@ -32,7 +32,7 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 		load.AssertRateAchieved(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")
 	}
 	assertLagBounded(r, t)
-	assertMemoryBounded(r, t, memory)
+	assertMemoryBounded(r, t, maxMemoryBytes)
 	r.AssertionGroup("").AssertConverged(difference)
 	return r
 }
@@ -45,7 +45,7 @@ func assertLagBounded(r *report.Record, t *load.Trial) {
 			slow = append(slow, l.Name)
 		}
 	}
-	lasts.AssertTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", joinNames(rising, len(t.Links)), t.Load.Duration)
+	lasts.AssertTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", formatOffendersOrNone(rising, len(t.Links)), t.Load.Duration)
 	lasts.AssertTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
 	r.AssertTiming(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
 }
@@ -59,7 +59,7 @@ func formatWorstLag(links []load.LinkStats) string {
 	return fmt.Sprintf("at most %s and %s ms", report.Milliseconds(p50), report.Milliseconds(p99))
 }
 
-func assertMemoryBounded(r *report.Record, t *load.Trial, bound float64) {
+func assertMemoryBounded(r *report.Record, t *load.Trial, maxBytes float64) {
 	regions, most, rising := 0, 0.0, []string{}
 	for _, p := range t.Processes {
 		if !p.IsRegion() {
@@ -67,18 +67,18 @@ func assertMemoryBounded(r *report.Record, t *load.Trial, bound float64) {
 		}
 		regions++
 		most = max(most, p.RSS.Summary.Max)
-		if p.RSS.Summary.Count == 0 || p.RSS.Regression.Rise() > maxMemoryGrowth*p.RSS.Summary.Median {
+		if p.RSS.Summary.Count == 0 || p.RSS.Regression.TotalIncrease() > maxMemoryGrowth*p.RSS.Summary.Median {
 			rising = append(rising, p.Name)
 		}
 	}
 	if t.Load.Duration >= warmUpDuration {
-		r.AssertTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", joinNames(rising, regions))
+		r.AssertTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", formatOffendersOrNone(rising, regions))
 	}
-	r.AssertTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", formatMegabytes(bound)), "%s", formatMegabytes(most))
+	r.AssertTiming(most > 0 && most <= maxBytes, fmt.Sprintf("a region takes at most %s", formatMegabytes(maxBytes)), "%s", formatMegabytes(most))
 }
 
-func joinNames(found []string, of int) string {
-	return cmp.Or(strings.Join(found, ", "), fmt.Sprintf("none of %d", of))
+func formatOffendersOrNone(offenders []string, of int) string {
+	return cmp.Or(strings.Join(offenders, ", "), fmt.Sprintf("none of %d", of))
 }
 
 func formatMegabytes(n float64) string { return fmt.Sprintf("%.0f MB", n/1e6) }

@@ -64,18 +64,18 @@ func Fit(points []Point) Regression {
 }
 
 // slopeStandardError returns the standard error of the regression slope.
-func slopeStandardError(xs, residuals []float64, freedom float64) float64 {
+func slopeStandardError(xs, residuals []float64, degreesOfFreedom float64) float64 {
 	var squares, spread float64
 	mean := stat.Mean(xs, nil)
 	for i, x := range xs {
 		squares += residuals[i] * residuals[i]
 		spread += (x - mean) * (x - mean)
 	}
-	return math.Sqrt(squares / freedom / spread)
+	return math.Sqrt(squares / degreesOfFreedom / spread)
 }
 
-func studentTQuantile(p, freedom float64) float64 {
-	return distuv.StudentsT{Sigma: 1, Nu: freedom}.Quantile(p)
+func studentTQuantile(p, degreesOfFreedom float64) float64 {
+	return distuv.StudentsT{Sigma: 1, Nu: degreesOfFreedom}.Quantile(p)
 }
 
 // effectiveSampleSize returns the equivalent number of independent samples, given the lag-1 autocorrelation of
@@ -109,15 +109,15 @@ func (l Regression) FlatWithBonferroni(n int) bool {
 	return l.Slope-(l.Slope-l.SlopeLowerBound)*wider <= 0
 }
 
-// Rise returns the increase of the line from the first sample to the last, or 0 if the line falls.
-func (l Regression) Rise() float64 { return max(0, l.Slope*l.SpanSeconds) }
+// TotalIncrease returns the increase of the line from the first sample to the last, or 0 if the line falls.
+func (l Regression) TotalIncrease() float64 { return max(0, l.Slope*l.SpanSeconds) }
 
 // FormatSlope formats the slope and its confidence interval, each multiplied by scale.
-func (l Regression) FormatSlope(format string, units float64) string {
+func (l Regression) FormatSlope(format string, scale float64) string {
 	if !l.HasConfidenceInterval {
 		return "unknown"
 	}
-	return fmt.Sprintf(format+" ("+format+" to "+format+")", l.Slope*units, l.SlopeLowerBound*units, l.SlopeUpperBound*units)
+	return fmt.Sprintf(format+" ("+format+" to "+format+")", l.Slope*scale, l.SlopeLowerBound*scale, l.SlopeUpperBound*scale)
 }
 
 func coordinates(points []Point) (xs, ys []float64) {

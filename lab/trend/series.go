@@ -11,8 +11,8 @@ import (
 )
 
 // PointsSince returns the points at or after startSeconds.
-func PointsFrom(points []Point, from float64) []Point {
-	i, _ := slices.BinarySearchFunc(points, from, func(p Point, t float64) int { return cmp.Compare(p.AtSeconds, t) })
+func PointsSince(points []Point, startSeconds float64) []Point {
+	i, _ := slices.BinarySearchFunc(points, startSeconds, func(p Point, t float64) int { return cmp.Compare(p.AtSeconds, t) })
 	return points[i:]
 }
 
@@ -54,10 +54,10 @@ func Summarise(values []float64) Summary {
 }
 
 // SummariseBy returns the statistics of valueOf over all elements. It skips NaN, which marks a missing value.
-func SummariseBy[T any](all []T, figure func(T) float64) Summary {
+func SummariseBy[T any](all []T, valueOf func(T) float64) Summary {
 	var values []float64
 	for _, one := range all {
-		if value := figure(one); !math.IsNaN(value) {
+		if value := valueOf(one); !math.IsNaN(value) {
 			values = append(values, value)
 		}
 	}
@@ -96,7 +96,7 @@ func NewSeries(points []Point) Series {
 	if len(points) == 0 {
 		return Series{}
 	}
-	warm := PointsFrom(points, points[len(points)-1].AtSeconds/3)
+	warm := PointsSince(points, points[len(points)-1].AtSeconds/3)
 	return Series{Summary: Summarise(Values(warm)), Regression: Fit(warm), ChartPoints: Downsample(points, maxCurvePoints)}
 }
 

@@ -58,10 +58,10 @@ func TestFlatAmong_TestsLinesTogether(t *testing.T) {
 func TestFit_SeesARise(t *testing.T) {
 	r := rand.New(rand.NewPCG(7, 2))
 	rising := Fit(series(r, 400, 0.1, 1, 0.8))
-	if rising.Flat() || rising.Rise() < 30 || rising.Rise() > 50 {
-		t.Errorf("got %+v, rise %v: want a rise of about 40", rising, rising.Rise())
+	if rising.Flat() || rising.TotalIncrease() < 30 || rising.TotalIncrease() > 50 {
+		t.Errorf("got %+v, rise %v: want a rise of about 40", rising, rising.TotalIncrease())
 	}
-	if falling := Fit(series(r, 400, -0.1, 1, 0.8)); !falling.Flat() || falling.Rise() != 0 {
+	if falling := Fit(series(r, 400, -0.1, 1, 0.8)); !falling.Flat() || falling.TotalIncrease() != 0 {
 		t.Errorf("got %+v: want what falls called flat", falling)
 	}
 	if exact := Fit(series(r, 400, 0.1, 0, 0)); exact.Flat() || math.Abs(exact.Slope-0.1) > 1e-9 {
@@ -72,7 +72,7 @@ func TestFit_SeesARise(t *testing.T) {
 // What nothing follows from must not pass for flat.
 func TestFit_OfTooFewIsNotFlat(t *testing.T) {
 	for _, points := range [][]Point{nil, make([]Point, minSamples-1), make([]Point, 100)} {
-		if l := Fit(points); l.HasConfidenceInterval || l.Flat() || l.Rise() != 0 {
+		if l := Fit(points); l.HasConfidenceInterval || l.Flat() || l.TotalIncrease() != 0 {
 			t.Errorf("of %d points at one moment: %+v", len(points), l)
 		}
 	}
@@ -92,7 +92,7 @@ func TestFit_OfACurveIsNotFlat(t *testing.T) {
 
 func TestAfterAndThin(t *testing.T) {
 	points := series(rand.New(rand.NewPCG(7, 3)), 100, 1, 0, 0)
-	if late := PointsFrom(points, 40); len(late) != 60 || late[0] != points[40] {
+	if late := PointsSince(points, 40); len(late) != 60 || late[0] != points[40] {
 		t.Errorf("got %d points from %v", len(late), late[0])
 	}
 	thin := Downsample(points, 7)

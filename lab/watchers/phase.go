@@ -63,13 +63,13 @@ const maxConcurrentWrites = 256
 
 // sendWrites increments counters at a fixed rate for the given duration, and returns the measured latencies. The keys rotate
 // through the prefixes that the watchers subscribe to.
-func (c *watcherPool) sendWrites(ctx context.Context, lasts time.Duration) phaseResult {
+func (c *watcherPool) sendWrites(ctx context.Context, duration time.Duration) phaseResult {
 	var latencies latencySamples
 	var sending sync.WaitGroup
 	begun, places, sent := time.Now(), make(chan struct{}, maxConcurrentWrites), 0
 	for c.deliveryLatencies.summarizeAndReset(); ; sent++ {
 		due := begun.Add(time.Duration(float64(sent) / c.writesPerSecond * float64(time.Second)))
-		if due.Sub(begun) >= lasts || chaos.Sleep(ctx, time.Until(due)) != nil {
+		if due.Sub(begun) >= duration || chaos.Sleep(ctx, time.Until(due)) != nil {
 			break
 		}
 		places <- struct{}{}
@@ -91,12 +91,12 @@ func (c *watcherPool) sendWrites(ctx context.Context, lasts time.Duration) phase
 	return t
 }
 
-func (t *experimentRun) runPhase(ctx context.Context, watched bool) error {
+func (t *experimentRun) runPhase(ctx context.Context, withWatchers bool) error {
 	runtime.GC() // collect now: with this many watchers a GC takes 0.2 s, which would inflate write latency
 	before, err := t.readUsage()
 	found := t.pool.sendWrites(ctx, t.Duration("duration"))
 	after, failed := t.readUsage()
-	found.HasWatchers, found.CPUCores, found.MemoryBytes = watched, after.coresUsedSince(before), after.memory
+	found.HasWatchers, found.CPUCores, found.MemoryBytes = withWatchers, after.coresUsedSince(before), after.memory
 	t.Phases = append(t.Phases, found)
 	return errors.Join(err, failed, ctx.Err())
 }

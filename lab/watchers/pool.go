@@ -48,8 +48,8 @@ func newWatcherPool(w *experiment.World, region string) *watcherPool {
 }
 
 // openFeed requests the change feed for prefix, starting after the given event ID.
-func (c *watcherPool) openFeed(ctx context.Context, prefix, after string) (*http.Response, error) {
-	resp, err := request.Changes([]string{prefix}, after).Open(ctx, c.http, c.url)
+func (c *watcherPool) openFeed(ctx context.Context, prefix, afterEventID string) (*http.Response, error) {
+	resp, err := request.Changes([]string{prefix}, afterEventID).Open(ctx, c.http, c.url)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		defer resp.Body.Close()
 		problem, _ := io.ReadAll(io.LimitReader(resp.Body, 1000))
@@ -87,7 +87,7 @@ func (c *watcherPool) connect(ctx context.Context, resume bool) error {
 
 // readFeed consumes the change feed of w and records delivery latencies. It sends nil on caughtUp once the feed has
 // delivered its backlog, or an error if the feed fails first.
-func (c *watcherPool) readFeed(w *watcher, resp *http.Response, current chan<- error) {
+func (c *watcherPool) readFeed(w *watcher, resp *http.Response, caughtUp chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))
 	for e, err := range request.Events(resp.Body) {
@@ -100,12 +100,12 @@ func (c *watcherPool) readFeed(w *watcher, resp *http.Response, current chan<- e
 				c.deliveryLatencies.add(time.Since(due))
 			}
 		}
-		if current == nil {
+		if caughtUp == nil {
 			continue
 		}
 		if id, _ := feed.ParseEventID(e.ID); err != nil || id.Covers(target) {
-			current <- err
-			current = nil
+			caughtUp <- err
+			caughtUp = nil
 		}
 	}
 }

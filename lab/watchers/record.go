@@ -38,10 +38,10 @@ func (t *experimentRun) buildRecord() *report.Record {
 }
 
 // medianOverPhases returns the median of a measured value over the phases with, or without, watchers.
-func (t *experimentRun) medianOverPhases(watched bool, of func(phaseResult) float64) float64 {
+func (t *experimentRun) medianOverPhases(withWatchers bool, of func(phaseResult) float64) float64 {
 	var all []float64
 	for _, turn := range t.Phases {
-		if turn.HasWatchers == watched {
+		if turn.HasWatchers == withWatchers {
 			all = append(all, of(turn))
 		}
 	}

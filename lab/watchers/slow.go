@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// While a feed client has stopped reading, at most maxKeysDuringStall keys are written, with writesPerBatch writes in each
+// While a feed client has stopped reading, at most maxKeysWhileReaderStalls keys are written, with writesPerBatch writes in each
 // request.
-const maxKeysDuringStall, writesPerBatch = 500_000, 2000
+const maxKeysWhileReaderStalls, writesPerBatch = 500_000, 2000
 
 // slowReaderResult holds the results of the test with a watcher that stops reading.
 type slowReaderResult struct {
@@ -52,12 +52,12 @@ func (t *experimentRun) testSlowReader(ctx context.Context) error {
 
 func (t *experimentRun) writeUntilDisconnect() error {
 	before, err := t.readUsage()
-	for s := &t.SlowReader; err == nil && !s.WasDisconnected && s.KeysWritten < maxKeysDuringStall; s.KeysWritten += writesPerBatch {
+	for s := &t.SlowReader; err == nil && !s.WasDisconnected && s.KeysWritten < maxKeysWhileReaderStalls; s.KeysWritten += writesPerBatch {
 		var lines bytes.Buffer
 		for i := range writesPerBatch {
 			fmt.Fprintf(&lines, "{\"op\":\"counter.incr\",\"key\":\"slow:%d\"}\n", s.KeysWritten+i)
 		}
-		if a, err := t.pool.region.Do(request.Atomic(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
+		if a, err := t.pool.region.Do(request.AtomicBatch(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
 			return fmt.Errorf("write for the slow reader: status %d, error %v", a.Status, err)
 		}
 		var now regionUsage

@@ -92,11 +92,11 @@ func (t *experimentRun) run(ctx context.Context) error {
 }
 
 // runRound runs one phase without watchers and one with them. The last round also measures idle CPU use and resumption.
-func (t *experimentRun) runRound(ctx context.Context, last bool) (err error) {
+func (t *experimentRun) runRound(ctx context.Context, isLastRound bool) (err error) {
 	if err := t.runPhase(ctx, false); err != nil {
 		return err
 	}
-	if last {
+	if isLastRound {
 		if t.BaselineCores, err = t.measureIdleCPU(ctx); err != nil {
 			return err
 		}
@@ -107,7 +107,7 @@ func (t *experimentRun) runRound(ctx context.Context, last bool) (err error) {
 	if err := t.runPhase(ctx, true); err != nil {
 		return err
 	}
-	if last {
+	if isLastRound {
 		if t.CoresWithIdleWatchers, err = t.measureIdleCPU(ctx); err != nil {
 			return err
 		}

@@ -65,9 +65,9 @@ func (d Directory) List() ([]Certificate, error) {
 	}
 	var list []Certificate
 	for _, a := range t.Authorities() {
-		list = append(list, Certificate{HolderName: "authority", File: trust.AuthorityFile(d.path)}.withDetails(a))
+		list = append(list, Certificate{HolderName: "authority", File: trust.AuthorityFile(d.path)}.withParsedCertDetails(a))
 	}
-	holders, err := d.listHolders()
+	holders, err := d.listCertIdentities()
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
 		list = append(list, d.inspectCertificate(t, holders[name]))
 	}
@@ -75,7 +75,7 @@ func (d Directory) List() ([]Certificate, error) {
 }
 
 // listCertIdentities returns the owners of all certificate files, plus all servers in topology.yaml, by name.
-func (d Directory) listHolders() (map[string]trust.Identity, error) {
+func (d Directory) listCertIdentities() (map[string]trust.Identity, error) {
 	holders := map[string]trust.Identity{}
 	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Identity{})))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -99,7 +99,7 @@ func (d Directory) inspectCertificate(t *trust.Trust, h trust.Identity) Certific
 	c := Certificate{HolderName: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
 	found, err := t.InspectCertificate(h)
 	if found.Leaf != nil {
-		c = c.withDetails(found)
+		c = c.withParsedCertDetails(found)
 	}
 	if errors.Is(err, fs.ErrNotExist) || c.State == Revoked || c.State == Expired {
 		return c
@@ -113,7 +113,7 @@ func (d Directory) inspectCertificate(t *trust.Trust, h trust.Identity) Certific
 }
 
 // withParsedCertDetails returns a copy of c with the serial number, hosts, expiry and state taken from x.
-func (c Certificate) withDetails(x trust.CertStatus) Certificate {
+func (c Certificate) withParsedCertDetails(x trust.CertStatus) Certificate {
 	c.Serial, c.RevocationID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.RevocationID(x.Leaf), x.FirstToExpire.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {
 		c.Hosts = append(c.Hosts, ip.String())

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// parseCollectedLine parses a region or router log line that may have passed through a log collector. It accepts the raw
+// parseLogCollectorLine parses a region or router log line that may have passed through a log collector. It accepts the raw
 // line, the line with a journalctl or docker prefix, and the JSON of `journalctl -o json` or `pangea logs -json`. The
 // process name is derived from the line's attributes.
-func parseCollectedLine(text string) logLine {
+func parseLogCollectorLine(text string) logLine {
 	var journal struct {
 		Message string `json:"MESSAGE"`
 		Cursor  string `json:"__CURSOR"`

@@ -20,14 +20,14 @@ type logLine struct {
 }
 
 // parse parses a log line in slog, Postgres or JSON format. Any other line is kept as plain text.
-func parse(part, text string) logLine {
+func parse(processName, text string) logLine {
 	for _, form := range []func(string) (logLine, bool){parseSlog, parsePostgres, parseJSON} {
 		if l, ok := form(text); ok {
-			l.processName = part
+			l.processName = processName
 			return l
 		}
 	}
-	return logLine{processName: part, text: text}
+	return logLine{processName: processName, text: text}
 }
 
 // parseSlog is the inverse of slog.TextHandler.
@@ -44,7 +44,7 @@ func parseSlog(text string) (l logLine, ok bool) {
 		if !valid {
 			return l, false
 		}
-		if !l.setStandardField(key, value) {
+		if !l.setTimeLevelOrMessage(key, value) {
 			l.attrs = append(l.attrs, slog.String(key, value))
 		}
 		text = strings.TrimPrefix(after, " ")
@@ -66,8 +66,8 @@ func cutAttrValue(text string) (value, rest string, ok bool) {
 	return value, text[len(quoted):], err == nil
 }
 
-// setStandardField stores value if key names the time, level or message, and reports whether it did.
-func (l *logLine) setStandardField(key, value string) bool {
+// setTimeLevelOrMessage stores value if key names the time, level or message, and reports whether it did.
+func (l *logLine) setTimeLevelOrMessage(key, value string) bool {
 	switch key {
 	case "time":
 		l.time, _ = time.Parse(time.RFC3339Nano, value)
@@ -113,7 +113,7 @@ func parseJSON(text string) (l logLine, ok bool) {
 	}
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		value, isText := fields[key].(string)
-		if !isText || !l.setStandardField(key, value) {
+		if !isText || !l.setTimeLevelOrMessage(key, value) {
 			l.attrs = append(l.attrs, slog.Any(key, fields[key]))
 		}
 	}

@@ -14,8 +14,8 @@ type sortableLine struct {
 	sortTime time.Time
 }
 
-// moveAfter advances the line's sort time, if necessary, so that it is later than time t.
-func (p *sortableLine) moveAfter(t time.Time) {
+// ensureSortsAfter advances the line's sort time, if necessary, so that it is later than time t.
+func (p *sortableLine) ensureSortsAfter(t time.Time) {
 	if !p.sortTime.After(t) {
 		p.sortTime = t.Add(time.Nanosecond)
 	}
@@ -30,7 +30,7 @@ func sortCausally(lines []logLine) []logLine {
 	for i, l := range lines {
 		all[i] = sortableLine{l, l.time.Add(time.Duration(l.requestStageRank()) * time.Microsecond)}
 		if l.attr(trace.IDAttrKey) != "" {
-			all[i].moveAfter(last[l.processName])
+			all[i].ensureSortsAfter(last[l.processName])
 			last[l.processName] = all[i].sortTime
 		}
 	}
@@ -65,9 +65,9 @@ func orderReplicationStages(all []sortableLine) {
 				continue
 			}
 			entry, origin := p.replicationEntryID(), "region-"+p.attr("origin")
-			p.moveAfter(first[reached{entry, region.EntryCommitted, origin}])
-			p.moveAfter(first[reached{entry, region.EntryShipped, origin}])
-			p.moveAfter(first[reached{entry, region.EntryReceived, p.processName}])
+			p.ensureSortsAfter(first[reached{entry, region.EntryCommitted, origin}])
+			p.ensureSortsAfter(first[reached{entry, region.EntryShipped, origin}])
+			p.ensureSortsAfter(first[reached{entry, region.EntryReceived, p.processName}])
 			if here := (reached{entry, stage, p.processName}); first[here].IsZero() {
 				first[here] = p.sortTime
 			}

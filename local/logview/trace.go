@@ -60,13 +60,13 @@ type traceSearch struct {
 // findTraceLines returns the log lines of a trace. The first pass finds the lines with the trace ID. The second finds
 // the lines about replicating the traced writes. It reads from a temporary file, because an input may be a pipe.
 func findTraceLines(id string, inputs []NamedReader) ([]logLine, error) {
-	later, err := os.CreateTemp("", "pangea-trace-")
+	spool, err := os.CreateTemp("", "pangea-trace-")
 	if err != nil {
 		return nil, fmt.Errorf("make a temporary file: %w: set TMPDIR to a folder with free space", err)
 	}
-	defer later.Close()
-	_ = os.Remove(later.Name()) // the open descriptor keeps the file usable
-	s, kept := &traceSearch{traceID: id, replicationEntryIDs: map[string]bool{}}, bufio.NewWriter(later)
+	defer spool.Close()
+	_ = os.Remove(spool.Name()) // the open descriptor keeps the file usable
+	s, kept := &traceSearch{traceID: id, replicationEntryIDs: map[string]bool{}}, bufio.NewWriter(spool)
 	for _, in := range inputs {
 		if err := forEachLine(in, func(text string) error { return s.collectByTraceID(text, kept) }); err != nil {
 			return nil, fmt.Errorf("read %s: %w", in.Name, err)
@@ -78,23 +78,23 @@ func findTraceLines(id string, inputs []NamedReader) ([]logLine, error) {
 	if err := kept.Flush(); err != nil {
 		return nil, fmt.Errorf("%w: set TMPDIR to a folder with free space", err)
 	}
-	if _, err := later.Seek(0, io.SeekStart); err != nil {
+	if _, err := spool.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	err = forEachLine(later, s.collectByEntryID)
+	err = forEachLine(spool, s.collectByEntryID)
 	return s.matchedLines, err
 }
 
 // collectByTraceID keeps a log line if it has the trace ID. Other lines about replication go to spool for a second
 // pass.
-func (s *traceSearch) collectByTraceID(text string, later *bufio.Writer) error {
+func (s *traceSearch) collectByTraceID(text string, spool *bufio.Writer) error {
 	if !strings.Contains(text, s.traceID) {
 		if strings.Contains(text, "seq") {
-			_, _ = later.WriteString(text + "\n") // Flush reports any write error
+			_, _ = spool.WriteString(text + "\n") // Flush reports any write error
 		}
 		return nil
 	}
-	l := parseCollectedLine(text)
+	l := parseLogCollectorLine(text)
 	if l.attr(trace.IDAttrKey) != s.traceID {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (s *traceSearch) collectByTraceID(text string, later *bufio.Writer) error {
 
 // collectByEntryID keeps a log line if it is about the replication of a traced write. It skips lines of other traces.
 func (s *traceSearch) collectByEntryID(text string) error {
-	if l := parseCollectedLine(text); s.replicationEntryIDs[l.replicationEntryID()] && l.attr(trace.IDAttrKey) == "" {
+	if l := parseLogCollectorLine(text); s.replicationEntryIDs[l.replicationEntryID()] && l.attr(trace.IDAttrKey) == "" {
 		return s.add(l)
 	}
 	return nil
@@ -119,7 +119,7 @@ func (s *traceSearch) add(l logLine) error {
 	return nil
 }
 
-func forEachLine(r io.Reader, take func(string) error) error {
+func forEachLine(r io.Reader, visit func(string) error) error {
 	lines := bufio.NewReaderSize(r, maxLineBytes)
 	for skips := false; ; {
 		text, more, err := lines.ReadLine()
@@ -127,7 +127,7 @@ func forEachLine(r io.Reader, take func(string) error) error {
 			return nil
 		}
 		if err == nil && !more && !skips {
-			err = take(string(text))
+			err = visit(string(text))
 		}
 		if skips = more; err != nil {
 			return err

@@ -73,11 +73,11 @@ func (v *View) write(l logLine) error {
 		r.AddAttrs(append([]slog.Attr{slog.String("part", l.processName)}, l.attrs...)...)
 		return v.handler.Handle(context.Background(), r)
 	}
-	part := fmt.Sprintf("%-*s", v.processNameWidth, l.processName)
+	processName := fmt.Sprintf("%-*s", v.processNameWidth, l.processName)
 	if v.useColor {
-		part = processColor(l.processName).Sprint(part)
+		processName = processColor(l.processName).Sprint(processName)
 	}
-	r := slog.NewRecord(l.time, l.level, part+" "+l.text, 0)
+	r := slog.NewRecord(l.time, l.level, processName+" "+l.text, 0)
 	for _, a := range l.attrs {
 		if !isRedundantAttr(l.processName, a) {
 			r.AddAttrs(a)
@@ -87,12 +87,14 @@ func (v *View) write(l logLine) error {
 }
 
 // isRedundantAttr reports whether a log attribute only repeats the process name, as region=eu does for region-eu.
-func isRedundantAttr(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
+func isRedundantAttr(processName string, a slog.Attr) bool {
+	return processName == a.Key+"-"+a.Value.String()
+}
 
 // processColor returns the color for a process name. All processes of a region share one color.
-func processColor(part string) text.Colors {
+func processColor(processName string) text.Colors {
 	colors := []text.Color{text.FgCyan, text.FgMagenta, text.FgBlue, text.FgGreen, text.FgYellow}
-	_, region, found := strings.Cut(part, "-")
+	_, region, found := strings.Cut(processName, "-")
 	if !found {
 		return text.Colors{text.FgHiBlack}
 	}

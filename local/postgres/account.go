@@ -71,8 +71,8 @@ func (a osUser) uid() int {
 }
 
 // checkOwnership returns an error if a data directory in dataRoot belongs to another user. Postgres could not read it.
-func (a osUser) checkOwnership(home string) error {
-	clusters, _ := os.ReadDir(home) // the directory may not exist yet
+func (a osUser) checkOwnership(dataRoot string) error {
+	clusters, _ := os.ReadDir(dataRoot) // the directory may not exist yet
 	for _, c := range clusters {
 		info, err := c.Info()
 		if err != nil {
@@ -80,15 +80,15 @@ func (a osUser) checkOwnership(home string) error {
 		}
 		if owner := int(info.Sys().(*syscall.Stat_t).Uid); owner != a.uid() && owner != os.Geteuid() {
 			return fmt.Errorf("%s belongs to user %d, and PostgreSQL would run as user %d: run pangea as its owner, or, if it is yours: chown -R %[3]d %[4]s",
-				filepath.Join(home, c.Name()), owner, a.uid(), home)
+				filepath.Join(dataRoot, c.Name()), owner, a.uid(), dataRoot)
 		}
 	}
 	return nil
 }
 
-// canStoreIn reports whether this OS user really owns dir and can write to it. A successful chown does not prove that,
+// ownsAndCanWriteDir reports whether this OS user really owns dir and can write to it. A successful chown does not prove that,
 // because some file systems ignore chown.
-func (a osUser) canStoreIn(ctx context.Context, dir string) bool {
-	d, ok := a.findDirAccess(ctx, dir)
-	return ok && a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.pathForChild(dir)).Run() == nil
+func (a osUser) ownsAndCanWriteDir(ctx context.Context, dir string) bool {
+	d, ok := a.findDirAccessMethod(ctx, dir)
+	return ok && a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.pathForChildProcess(dir)).Run() == nil
 }

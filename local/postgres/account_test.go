@@ -16,13 +16,13 @@ func TestAccount_KeepsDataInWhatBelongsToIt(t *testing.T) {
 	if err := os.Chmod(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := a.canStoreIn(t.Context(), dir), a.uid() == os.Geteuid(); got != want {
+	if got, want := a.ownsAndCanWriteDir(t.Context(), dir), a.uid() == os.Geteuid(); got != want {
 		t.Errorf("in the folder of user %d: %v, want %v", os.Geteuid(), got, want)
 	}
 	if err := a.makeOwnedDir(dir); err != nil {
 		t.Fatal(err)
 	}
-	if !a.canStoreIn(t.Context(), dir) {
+	if !a.ownsAndCanWriteDir(t.Context(), dir) {
 		t.Error("it has no data in its own folder")
 	}
 }

@@ -21,13 +21,13 @@ const User = "pangea"
 // Cluster is a data directory and the postmaster that may run on it. Its pid file, log and socket
 // are beside the directory.
 type Cluster struct {
-	dir             string
-	host, port      string
-	maxConnections  int
-	bin             Binaries
-	parentDirAccess dirAccess    // how Postgres reaches the data directory's parent; set by PrepareStart
-	templateDataDir string       // optional data directory that Init copies instead of running initdb
-	removeTemporary func() error // deletes a temporary cluster; nil for other clusters
+	dir                    string
+	host, port             string
+	maxConnections         int
+	bin                    Binaries
+	parentDirAccess        dirAccessMethod // how Postgres reaches the data directory's parent; set by PrepareStart
+	templateDataDir        string          // optional data directory that Init copies instead of running initdb
+	removeTemporaryCluster func() error    // deletes a temporary cluster; nil for other clusters
 }
 
 // New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. dir must be
@@ -84,10 +84,10 @@ func (c *Cluster) createDataDir(ctx context.Context, dir string) error {
 	}
 	// Use small WAL segments, because commits wait while a segment is created: 10 ms for 4 MB, against 40 ms for the
 	// default of 16 MB.
-	if err := process.Run(c.programCommand(ctx, "initdb", "-D", c.parentDirAccess.pathForChild(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
+	if err := process.Run(c.programCommand(ctx, "initdb", "-D", c.parentDirAccess.pathForChildProcess(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
 		return err
 	}
-	create := c.programCommand(ctx, "postgres", "--single", "-D", c.parentDirAccess.pathForChild(dir), "postgres")
+	create := c.programCommand(ctx, "postgres", "--single", "-D", c.parentDirAccess.pathForChildProcess(dir), "postgres")
 	create.Stdin = strings.NewReader("CREATE DATABASE " + User + "\n")
 	if err := process.Run(create); err != nil || c.templateDataDir == "" {
 		return err
@@ -108,7 +108,7 @@ func (c *Cluster) copyTemplate(ctx context.Context, dir string) error {
 	if err := copyTree(ctx, c.templateDataDir, dir); err != nil {
 		return err
 	}
-	return process.Run(c.programCommand(ctx, "initdb", "--sync-only", "-D", c.parentDirAccess.pathForChild(dir)))
+	return process.Run(c.programCommand(ctx, "initdb", "--sync-only", "-D", c.parentDirAccess.pathForChildProcess(dir)))
 }
 
 // copyTree copies a directory recursively, preserving ownership.
@@ -116,20 +116,20 @@ func copyTree(ctx context.Context, from, to string) error {
 	return process.Run(exec.CommandContext(ctx, "cp", "-a", from, to))
 }
 
-func (c *Cluster) checkVersion(written string) error {
-	if written == strconv.Itoa(c.bin.Version) {
+func (c *Cluster) checkVersion(dataVersion string) error {
+	if dataVersion == strconv.Itoa(c.bin.Version) {
 		return nil
 	}
 	return fmt.Errorf("the data in %s was written by PostgreSQL %s and %s is version %d: set PANGEA_PG_BIN to the old one's bin directory, or delete the data with `pangea clean`",
-		c.dir, written, c.bin.Dir, c.bin.Version)
+		c.dir, dataVersion, c.bin.Dir, c.bin.Version)
 }
 
 // PrepareStart readies the cluster for a start: it calls Init, writes the configuration, and removes the stale files of a
 // killed server. The server must not be running.
 func (c *Cluster) PrepareStart(ctx context.Context) error {
-	home, ok := filepath.Dir(c.dir), false
-	if c.parentDirAccess, ok = c.bin.runAs.findDirAccess(ctx, home); !ok {
-		return fmt.Errorf("the user of PostgreSQL cannot enter %s", home)
+	dataRoot, ok := filepath.Dir(c.dir), false
+	if c.parentDirAccess, ok = c.bin.runAs.findDirAccessMethod(ctx, dataRoot); !ok {
+		return fmt.Errorf("the user of PostgreSQL cannot enter %s", dataRoot)
 	}
 	if err := c.Init(ctx); err != nil {
 		return err
@@ -152,7 +152,7 @@ func (c *Cluster) PrepareStart(ctx context.Context) error {
 
 // ServerCommand returns the command that runs the Postgres server, logging to stderr. Call PrepareStart first.
 func (c *Cluster) ServerCommand() *exec.Cmd {
-	return c.programCommand(context.Background(), "postgres", "-D", c.parentDirAccess.pathForChild(c.dir))
+	return c.programCommand(context.Background(), "postgres", "-D", c.parentDirAccess.pathForChildProcess(c.dir))
 }
 
 func (c *Cluster) programCommand(ctx context.Context, name string, args ...string) *exec.Cmd {

@@ -16,7 +16,7 @@ import (
 
 // copySymlinkedClusters copies the Postgres data that link points to into destDir, and removes link. This stops a
 // copied project folder from sharing data with the original. It can be retried after an interruption.
-func copySymlinkedClusters(ctx context.Context, link, beside string, progress func(string)) (home string, err error) {
+func copySymlinkedClusters(ctx context.Context, link, destDir string, progress func(string)) (dataRoot string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {
 		return "", err
@@ -26,18 +26,18 @@ func copySymlinkedClusters(ctx context.Context, link, beside string, progress fu
 		return "", fmt.Errorf("this folder was copied or moved, and the data of its world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
 	progress("copying the data from " + from + ", which is kept: another copy of this folder may use it")
-	if home, err = PrepareDataRoot(ctx, beside, progress); err != nil {
+	if dataRoot, err = PrepareDataRoot(ctx, destDir, progress); err != nil {
 		return "", err
 	}
 	for _, c := range clusters {
-		if err := copyCluster(ctx, filepath.Join(from, c.Name()), filepath.Join(home, c.Name())); err != nil {
+		if err := copyCluster(ctx, filepath.Join(from, c.Name()), filepath.Join(dataRoot, c.Name())); err != nil {
 			return "", err
 		}
 	}
 	if err := process.Run(exec.CommandContext(ctx, "sync")); err != nil {
 		return "", err
 	}
-	return home, os.Remove(link)
+	return dataRoot, os.Remove(link)
 }
 
 // copyCluster copies the data directory of a stopped cluster, unless the destination exists.

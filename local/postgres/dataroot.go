@@ -33,16 +33,16 @@ func ResolveDataRoot(dir string) string {
 
 // isOriginalSymlink reports whether link is the original symlink created for target, rather than a copy.
 func isOriginalSymlink(link, target string) bool {
-	owner, err := os.ReadFile(symlinkIdentityFile(target))
+	owner, err := os.ReadFile(originalSymlinkRecordFile(target))
 	if errors.Is(err, os.ErrNotExist) {
-		return symlinkPredatesClusters(link, target)
+		return symlinkIsOlderThanDataDirs(link, target)
 	}
-	return err == nil && string(owner) == symlinkIdentity(link)
+	return err == nil && string(owner) == symlinkInodeAndDevice(link)
 }
 
 // symlinkIsOlderThanDataDirs reports whether link was created before every Postgres data directory in target. If not,
 // link is a copy. The check is needed for older builds, which did not record the original symlink's inode.
-func symlinkPredatesClusters(link, target string) bool {
+func symlinkIsOlderThanDataDirs(link, target string) bool {
 	var s unix.Stat_t
 	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes PG_VERSION once, so its mtime is the cluster's creation time
 	if err != nil || unix.Lstat(link, &s) != nil {
@@ -55,10 +55,10 @@ func symlinkPredatesClusters(link, target string) bool {
 }
 
 // originalSymlinkRecordFile returns the file that stores the inode and device of the original symlink to target.
-func symlinkIdentityFile(target string) string { return target + ".owner" }
+func originalSymlinkRecordFile(target string) string { return target + ".owner" }
 
 // symlinkInodeAndDevice identifies a symlink. The result changes if the symlink is copied, but not if it is moved.
-func symlinkIdentity(link string) string {
+func symlinkInodeAndDevice(link string) string {
 	var s unix.Stat_t
 	if unix.Lstat(link, &s) != nil {
 		return ""
@@ -73,22 +73,22 @@ func PrepareDataRoot(ctx context.Context, dir string, progress func(string)) (st
 	if err != nil {
 		return "", err
 	}
-	home := ResolveDataRoot(dir)
+	dataRoot := ResolveDataRoot(dir)
 	target, err := os.Readlink(dir)
 	linked := err == nil
-	if linked && home != target {
-		return copySymlinkedClusters(ctx, dir, home, progress)
+	if linked && dataRoot != target {
+		return copySymlinkedClusters(ctx, dir, dataRoot, progress)
 	}
-	if err := acct.checkOwnership(home); err != nil {
+	if err := acct.checkOwnership(dataRoot); err != nil {
 		return "", err
 	}
 	if linked {
-		return home, recordOriginalSymlink(dir, home)
+		return dataRoot, recordOriginalSymlink(dir, dataRoot)
 	}
-	if acct.makeOwnedDir(home) == nil && acct.canStoreIn(ctx, home) {
-		return home, nil
+	if acct.makeOwnedDir(dataRoot) == nil && acct.ownsAndCanWriteDir(ctx, dataRoot) {
+		return dataRoot, nil
 	}
-	return relocateToSystemDir(acct, home)
+	return relocateToSystemDir(acct, dataRoot)
 }
 
 // recordOriginalSymlink stores the symlink's inode and device next to its target. They later distinguish a moved stack folder,
@@ -97,7 +97,7 @@ func recordOriginalSymlink(link, target string) error {
 	if _, err := os.Stat(target); err != nil {
 		return fmt.Errorf("the data of this world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
-	return os.WriteFile(symlinkIdentityFile(target), []byte(symlinkIdentity(link)), 0o644)
+	return os.WriteFile(originalSymlinkRecordFile(target), []byte(symlinkInodeAndDevice(link)), 0o644)
 }
 
 // relocateToSystemDir replaces dir with a symlink to a new directory in systemDataDir. It is used when the Postgres
@@ -121,8 +121,8 @@ func relocateToSystemDir(acct osUser, dir string) (string, error) {
 
 // RemoveDataRoot deletes the directories and symlinks that PrepareDataRoot created for dir, with all their data.
 func RemoveDataRoot(dir string) error {
-	home := ResolveDataRoot(dir)
-	for _, path := range []string{home, symlinkIdentityFile(home), dir, dir + ".own"} {
+	dataRoot := ResolveDataRoot(dir)
+	for _, path := range []string{dataRoot, originalSymlinkRecordFile(dataRoot), dir, dir + ".own"} {
 		if err := os.RemoveAll(path); err != nil {
 			return fmt.Errorf("remove %s: %w", path, err)
 		}

@@ -10,38 +10,38 @@ import (
 	"slices"
 )
 
-// inheritedDirPath is the Linux path of the first extra descriptor that a child inherits. Through it, the child can
+// inheritedDirFDPath is the Linux path of the first extra descriptor that a child inherits. Through it, the child can
 // enter a directory even without access to the parent directories.
-const inheritedDirPath = "/proc/self/fd/3"
+const inheritedDirFDPath = "/proc/self/fd/3"
 
 // shellSafePathPattern matches paths that need no quoting in a shell, a connection string or a list of directories.
 var shellSafePathPattern = regexp.MustCompile(`^[\w./-]+$`)
 
-// dirAccess describes how a program running as the Postgres user reaches dir: by its path, or through an inherited
+// dirAccessMethod describes how a program running as the Postgres user reaches dir: by its path, or through an inherited
 // descriptor.
-type dirAccess struct {
+type dirAccessMethod struct {
 	dir           string
 	viaDescriptor bool
 }
 
 // findDirAccessMethod tests whether this OS user can enter dir, by path or through an inherited descriptor. It runs a
 // real shell as that user, because permission bits can mislead.
-func (a osUser) findDirAccess(ctx context.Context, dir string) (d dirAccess, ok bool) {
-	ways := []dirAccess{{dir: dir}, {dir: dir, viaDescriptor: true}}
+func (a osUser) findDirAccessMethod(ctx context.Context, dir string) (d dirAccessMethod, ok bool) {
+	ways := []dirAccessMethod{{dir: dir}, {dir: dir, viaDescriptor: true}}
 	if !shellSafePathPattern.MatchString(dir) {
 		slices.Reverse(ways)
 	}
 	for _, d := range ways {
-		if a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.pathForChild(dir)).Run() == nil {
+		if a.commandWithDirAccess(ctx, d, "/bin/sh", "-c", `cd "$0"`, d.pathForChildProcess(dir)).Run() == nil {
 			return d, true
 		}
 	}
-	return dirAccess{}, false
+	return dirAccessMethod{}, false
 }
 
 // commandWithDirAccess returns a command that runs as this OS user and can enter d's directory. If necessary, it passes
 // the directory as an open descriptor, which the garbage collector closes.
-func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccess, path string, args ...string) *exec.Cmd {
+func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccessMethod, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
 	if d.viaDescriptor {
 		f, err := os.Open(d.dir)
@@ -52,9 +52,9 @@ func (a osUser) commandWithDirAccess(ctx context.Context, d dirAccess, path stri
 }
 
 // pathForChildProcess rewrites path to go through the child's inherited directory descriptor, if one is used.
-func (d dirAccess) pathForChild(path string) string {
+func (d dirAccessMethod) pathForChildProcess(path string) string {
 	if below, err := filepath.Rel(d.dir, path); d.viaDescriptor && err == nil && filepath.IsLocal(below) {
-		return filepath.Join(inheritedDirPath, below)
+		return filepath.Join(inheritedDirFDPath, below)
 	}
 	return path
 }

@@ -6,7 +6,7 @@
 //
 // Postgres refuses to run as root, so root runs it as the user "postgres" or "nobody". That user may lack access to a
 // parent of the data directory, such as /root; the programs then inherit an open descriptor of the directory (see
-// dirAccess). ResolveDataRoot locates a stack's data even after its folder was moved or copied.
+// dirAccessMethod). ResolveDataRoot locates a stack's data even after its folder was moved or copied.
 //
 // Every commit is durable (I1): fsync and synchronous_commit stay on. A cluster
 // keeps its data when it is killed.

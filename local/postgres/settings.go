@@ -35,8 +35,8 @@ host  all all 127.0.0.1/32 trust
 // lz4.
 func (c *Cluster) settingsText(ctx context.Context) string {
 	compression := "lz4"
-	if c.programCommand(ctx, "postgres", "-D", c.parentDirAccess.pathForChild(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
+	if c.programCommand(ctx, "postgres", "-D", c.parentDirAccess.pathForChildProcess(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {
 		compression = "pglz"
 	}
-	return fmt.Sprintf(settingsTemplate, c.host, c.port, c.parentDirAccess.pathForChild(c.socketDir()), c.maxConnections, compression) + tuningConf
+	return fmt.Sprintf(settingsTemplate, c.host, c.port, c.parentDirAccess.pathForChildProcess(c.socketDir()), c.maxConnections, compression) + tuningConf
 }

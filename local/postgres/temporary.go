@@ -34,7 +34,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return nil, err
 	}
-	home, err := PrepareDataRoot(ctx, filepath.Join(dir, "home"), func(string) {})
+	dataRoot, err := PrepareDataRoot(ctx, filepath.Join(dir, "home"), func(string) {})
 	if err != nil {
 		return nil, err
 	}
@@ -42,9 +42,9 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	if err != nil {
 		return nil, err
 	}
-	c := New(filepath.Join(home, "data"), address, bin)
+	c := New(filepath.Join(dataRoot, "data"), address, bin)
 	c.maxConnections = 200
-	if c.removeTemporary, err = startCleanupProcess(dir, home, c.socketDir()); err != nil {
+	if c.removeTemporaryCluster, err = startCleanupProcess(dir, dataRoot, c.socketDir()); err != nil {
 		return nil, err
 	}
 	if err := c.Start(ctx); err != nil {
@@ -57,7 +57,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 func (c *Cluster) Close() error {
 	// SIGQUIT stops the server without a checkpoint. SIGKILL would leak shared memory segments.
 	stopped := process.Stop(context.Background(), c.pidFile(), syscall.SIGQUIT)
-	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.removeTemporary())
+	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.removeTemporaryCluster())
 }
 
 // cleanupScript deletes a temporary cluster when its standard input is closed, which also happens if the parent process
@@ -72,8 +72,8 @@ rm -rf "$2" "$2.owner" "$1" "$3"`
 
 // startCleanupProcess runs cleanupScript in the background. The returned function triggers the cleanup and waits for
 // it.
-func startCleanupProcess(dir, home, sockets string) (remove func() error, err error) {
-	shell := exec.Command("/bin/sh", "-c", cleanupScript, "guard", dir, home, sockets)
+func startCleanupProcess(dir, dataRoot, sockets string) (remove func() error, err error) {
+	shell := exec.Command("/bin/sh", "-c", cleanupScript, "guard", dir, dataRoot, sockets)
 	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the script must survive Ctrl-C
 	input, err := shell.StdinPipe()
 	if err == nil {

@@ -34,8 +34,8 @@ func DetectStack(ctx context.Context, local *stack.Stack, root string) (Processe
 	return local, nil
 }
 
-func AnyAlive(parts chaos.Processes) bool {
-	return slices.ContainsFunc(parts.ProcessNames(), parts.Alive)
+func AnyAlive(processes chaos.Processes) bool {
+	return slices.ContainsFunc(processes.ProcessNames(), processes.Alive)
 }
 
 // containerProcesses implements Processes for containers. It sets clock skew through the local stack, because the

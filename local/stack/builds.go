@@ -24,11 +24,11 @@ func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string
 			return fmt.Errorf("find another build of the region: %w", err)
 		}
 	}
-	link := s.swappedExecutableSymlink(region)
+	link := s.executableOverrideSymlink(region)
 	if _, err := os.Lstat(link); program == "" && errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	return s.killRunAndRestart(ctx, []string{"region-" + region}, func() error {
+	return s.withProcessesKilledThenRestart(ctx, []string{"region-" + region}, func() error {
 		if program == "" {
 			return os.Remove(link)
 		}
@@ -41,14 +41,14 @@ func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string
 
 // executableOverrideSymlink returns the path of the symlink to a region's replacement executable. The symlink must be
 // named "region", because pangea selects its command by argv[0].
-func (s *Stack) swappedExecutableSymlink(region string) string {
+func (s *Stack) executableOverrideSymlink(region string) string {
 	return s.statePath("builds", region, "region")
 }
 
 // regionCommand returns the command that runs a region, with the executable chosen by SwapRegionExecutable if there is one.
 func (s *Stack) regionCommand(ctx context.Context, region string, args ...string) (*exec.Cmd, error) {
 	cmd, err := s.ProgramCommand(ctx, "region", args...)
-	other := s.swappedExecutableSymlink(region)
+	other := s.executableOverrideSymlink(region)
 	if _, none := os.Lstat(other); err == nil && none == nil {
 		cmd.Path, cmd.Args[0] = other, other
 	}

@@ -23,18 +23,18 @@ var ErrDecommissionIncomplete = errors.New("it has ended before the others had i
 // log file follows. Only a completion message after that offset counts.
 const decommissionMarker = "leaving\n" + settingsSeparator
 
-// removedProcesses returns the processes that are no longer in topology.yaml but are still running or have not finished
+// processesRemovedFromTopology returns the processes that are no longer in topology.yaml but are still running or have not finished
 // decommissioning.
-func (s *Stack) removedProcesses(pids map[string]int) []string {
+func (s *Stack) processesRemovedFromTopology(pids map[string]int) []string {
 	names := slices.Collect(maps.Keys(pids))
 	files, _ := os.ReadDir(s.statePath("run")) // the directory does not exist before the first start
 	for _, file := range files {
-		part, isSettings := strings.CutSuffix(file.Name(), settingsSuffix)
-		if !isSettings || pids[part] != 0 {
+		processName, isSettings := strings.CutSuffix(file.Name(), settingsSuffix)
+		if !isSettings || pids[processName] != 0 {
 			continue
 		}
-		if text, err := os.ReadFile(s.settingsFile(part)); err == nil && strings.HasPrefix(string(text), decommissionMarker) {
-			names = append(names, part)
+		if text, err := os.ReadFile(s.settingsFile(processName)); err == nil && strings.HasPrefix(string(text), decommissionMarker) {
+			names = append(names, processName)
 		}
 	}
 	slices.Sort(names)
@@ -64,17 +64,17 @@ func (s *Stack) stopRemovedProcesses(ctx context.Context, names []string, report
 // decommission signals a removed region to replicate its remaining writes to its peers, and waits until it exits. It
 // fails if the region runs an older build without this feature.
 func (s *Stack) decommission(ctx context.Context, name string, report ProgressFunc) error {
-	const back = "put it back into topology.yaml, run `pangea up`, and remove it then"
+	const remedy = "put it back into topology.yaml, run `pangea up`, and remove it then"
 	if !s.Alive(name) {
-		return s.confirmDecommissioned(name, back)
+		return s.confirmDecommissioned(name, remedy)
 	}
 	settings, err := os.ReadFile(s.settingsFile(name))
 	if err != nil || !strings.Contains(string(settings), settingsSeparator) {
-		return fmt.Errorf("%s was started by an older build, which cannot hand over its writes: %s", name, back)
+		return fmt.Errorf("%s was started by an older build, which cannot hand over its writes: %s", name, remedy)
 	}
 	for _, r := range s.topo.Regions {
-		if part := "region-" + r.Name; s.HasData(r.Name) && !s.Alive(part) {
-			return fmt.Errorf("%s does not run, and may lack writes of %s: %s", part, name, back)
+		if processName := "region-" + r.Name; s.HasData(r.Name) && !s.Alive(processName) {
+			return fmt.Errorf("%s does not run, and may lack writes of %s: %s", processName, name, remedy)
 		}
 	}
 	// Mark the region as being decommissioned. This overwrites its saved settings, so Up restarts the region if it is
@@ -93,12 +93,12 @@ func (s *Stack) decommission(ctx context.Context, name string, report ProgressFu
 	if err := process.Stop(ctx, s.pidFile(name), syscall.SIGHUP); err != nil {
 		return errors.Join(fmt.Errorf("%s has not left yet: another region may lack entries of its log, see `pangea status`; `pangea up` goes on", name), err)
 	}
-	return s.confirmDecommissioned(name, back)
+	return s.confirmDecommissioned(name, remedy)
 }
 
 // confirmDecommissioned checks that a stopped region logged the completed handover of its writes, and then deletes its
 // settings file. Otherwise it returns ErrDecommissionIncomplete.
-func (s *Stack) confirmDecommissioned(name, back string) error {
+func (s *Stack) confirmDecommissioned(name, remedy string) error {
 	settings, err := os.ReadFile(s.settingsFile(name))
 	asked, _ := strconv.ParseInt(strings.TrimPrefix(string(settings), decommissionMarker), 10, 64)
 	said := ""
@@ -106,7 +106,7 @@ func (s *Stack) confirmDecommissioned(name, back string) error {
 		said, err = readFromOffset(s.LogFile(name), asked)
 	}
 	if err != nil || !strings.Contains(said, region.DecommissionedMessage) {
-		return errors.Join(fmt.Errorf("%s: %w: %s", name, ErrDecommissionIncomplete, back), err)
+		return errors.Join(fmt.Errorf("%s: %w: %s", name, ErrDecommissionIncomplete, remedy), err)
 	}
 	return os.Remove(s.settingsFile(name))
 }

@@ -40,7 +40,7 @@ func (s *Stack) wasStartedLocally() bool {
 
 // DatabaseIsLocalToRemoteHost reports whether the named region runs on another machine and has its database on
 // localhost. That database cannot be reached from here.
-func (s *Stack) DatabaseOnRemoteLoopback(name string) bool {
+func (s *Stack) DatabaseIsLocalToRemoteHost(name string) bool {
 	r, _ := s.topo.Region(name)
 	if u, err := url.Parse(r.DSN()); r.HasExternalDatabase() && (err != nil || !loopback.IsHost(u.Host)) {
 		return false
@@ -113,7 +113,7 @@ func (p statusEndpoint) fetchProcessStatus(ctx context.Context, via *http.Client
 	}
 	switch {
 	case err != nil:
-		status.State, status.StateReason = classifyError(err)
+		status.State, status.StateReason = processStateFromError(err)
 	case p.statusPath == regionStatusPath && !read.Ready:
 		status.State, status.StateReason = StateNotReady, read.NotReadyReason
 	case p.statusPath == routerStatusPath && read.CurrentUpstreamRegion != read.Region: // the router is bypassing its own region, for example because that region is drained
@@ -122,8 +122,8 @@ func (p statusEndpoint) fetchProcessStatus(ctx context.Context, via *http.Client
 	return status, read
 }
 
-// classifyError returns StateNotReady for an error response and StateDown for any other error, with the reason.
-func classifyError(err error) (State, string) {
+// processStateFromError returns StateNotReady for an error response and StateDown for any other error, with the reason.
+func processStateFromError(err error) (State, string) {
 	if problem, ok := errors.AsType[*request.Problem](err); ok {
 		return StateNotReady, problem.Detail
 	}

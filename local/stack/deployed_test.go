@@ -52,7 +52,7 @@ func TestProblems(t *testing.T) {
 		Lag:     map[string]region.LagStatus{"us": {Seconds: 10}, "ap": {Seconds: 35}},
 		Handles: region.HandleStatus{RejectionReason: "too few"},
 		GC: []region.JobStatus{
-			{Name: "expired", OldestSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", OldestSeconds: 60}, {Name: "erasures_aging", OldestSeconds: 7200},
+			{Name: "expired", BacklogAgeSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", BacklogAgeSeconds: 60}, {Name: "erasures_aging", BacklogAgeSeconds: 7200},
 		},
 	}
 	all := statusResponses{"region-eu": {Status: region.Status{Ready: true}}, "region-ap": nil}

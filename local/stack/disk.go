@@ -62,7 +62,7 @@ func (s *Stack) FillDisk(region string) error {
 	if !isMountPoint(s.tmpfsMountPoint(region)) {
 		return fmt.Errorf("the database of %s has no disk of its own, and filling a shared disk would affect other programs: only `pangea nemesis` as root makes one", region)
 	}
-	f, err := os.OpenFile(s.ballastFile(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+	f, err := os.OpenFile(s.diskFillerFile(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
 		return fmt.Errorf("fill the disk of %s: %w", region, err)
 	}
@@ -84,8 +84,8 @@ func isMountPoint(dir string) bool {
 }
 
 // FreeDisk releases the disk space taken by FillDisk.
-func (s *Stack) FreeDisk(region string) error { return os.RemoveAll(s.ballastFile(region)) }
+func (s *Stack) FreeDisk(region string) error { return os.RemoveAll(s.diskFillerFile(region)) }
 
-func (s *Stack) ballastFile(region string) string {
+func (s *Stack) diskFillerFile(region string) string {
 	return filepath.Join(s.tmpfsMountPoint(region), "ballast")
 }

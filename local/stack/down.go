@@ -32,7 +32,7 @@ func (s *Stack) Down(ctx context.Context, report ProgressFunc) error {
 		return err
 	}
 	defer lock.Close()
-	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
+	if err := s.stopAll(ctx, synchronizedProgressFunc(report)); err != nil {
 		return err
 	}
 	for _, region := range s.topo.RegionNames() { // injected clock skew must not survive a shutdown of the stack
@@ -53,7 +53,7 @@ func (s *Stack) stopAll(ctx context.Context, report ProgressFunc) error {
 	if err != nil {
 		return err
 	}
-	if err := s.stopOutdatedProcesses(ctx, s.removedProcesses(pids), report); err != nil {
+	if err := s.stopOutdatedProcesses(ctx, s.processesRemovedFromTopology(pids), report); err != nil {
 		return err
 	}
 	for _, stage := range slices.Backward(s.startupStages) {
@@ -99,7 +99,7 @@ func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 		return err
 	}
 	defer lock.Close()
-	if err := s.stopAll(ctx, serializeProgress(report)); err != nil {
+	if err := s.stopAll(ctx, synchronizedProgressFunc(report)); err != nil {
 		return err
 	}
 	if err := s.removeTemporaryStack(ctx, report); err != nil {
@@ -108,7 +108,7 @@ func (s *Stack) Clean(ctx context.Context, report ProgressFunc) error {
 	if err := s.removeStateFiles(); err != nil {
 		return err
 	}
-	return s.removeTrustSetting()
+	return s.removeTrustDirFromTopology()
 }
 
 // removeStateFiles deletes everything in .pangea except the executables, the results of `pangea nemesis` and the lock file.

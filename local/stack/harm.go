@@ -24,12 +24,12 @@ func (s *Stack) DamageStream(ctx context.Context, region string, how chaos.Strea
 			return err
 		}
 	}
-	return s.killRunAndRestart(ctx, []string{"region-" + region}, func() error {
+	return s.withProcessesKilledThenRestart(ctx, []string{"region-" + region}, func() error {
 		switch how {
 		case chaos.DamageTruncate:
 			return s.modifyNewestStreamFile(region, truncateTail)
 		case chaos.DamageCorrupt:
-			return s.modifyNewestStreamFile(region, flipByte)
+			return s.modifyNewestStreamFile(region, corruptOneByte)
 		case chaos.DamageRollback:
 			return s.restoreStream(ctx, region)
 		}
@@ -55,7 +55,7 @@ func (s *Stack) modifyNewestStreamFile(region string, change func([]byte) []byte
 // truncateTail drops the last 1,000 bytes of b, simulating writes lost in a power failure.
 func truncateTail(b []byte) []byte { return b[:max(0, len(b)-1000)] }
 
-func flipByte(b []byte) []byte {
+func corruptOneByte(b []byte) []byte {
 	if len(b) > 0 {
 		b[len(b)/2] ^= 0xff
 	}

@@ -24,7 +24,7 @@ func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
 	defer cancel()
 	said := ""
 	err := poll.Until(waiting, 50*time.Millisecond, func() (bool, error) {
-		why := s.checkLeaders(waiting)
+		why := s.checkHandleLeadersElected(waiting)
 		if why != nil && waiting.Err() == nil {
 			if said == "" {
 				report("handles", "waiting for the regions to elect the owners of handles")
@@ -41,7 +41,7 @@ func (s *Stack) WaitForLeaders(ctx context.Context, report ProgressFunc) error {
 
 // checkHandleLeadersElected returns an error unless all regions agree on the leaders and accept claims of handles
 // (unique names). It returns nil if a region's build is too old to hold elections.
-func (s *Stack) checkLeaders(ctx context.Context) error {
+func (s *Stack) checkHandleLeadersElected(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
 		var w region.WorldStatus

@@ -49,12 +49,12 @@ func ForceRemoveRegions(root string, lost []string) error {
 
 // editTopologyRegions applies change to topology.yaml. The edit must alter the number of regions by n and keep the
 // other regions' addresses. Otherwise nothing is written.
-func editTopologyRegions(root string, n int, todo string, change func(text []byte) []byte) error {
+func editTopologyRegions(root string, n int, manualEditHint string, change func(text []byte) []byte) error {
 	return rewriteTopology(root, func(text []byte, _ *topology.Topology) []byte {
 		return change(text)
 	}, func(before, after *topology.Topology) error {
 		if len(after.Regions) != len(before.Regions)+n {
-			return fmt.Errorf("nothing was written: %s in %s by hand, and run `pangea up`", todo, filepath.Join(root, "topology.yaml"))
+			return fmt.Errorf("nothing was written: %s in %s by hand, and run `pangea up`", manualEditHint, filepath.Join(root, "topology.yaml"))
 		}
 		for _, r := range before.Regions {
 			if now, err := after.Region(r.Name); err == nil && now != r {

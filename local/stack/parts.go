@@ -58,7 +58,7 @@ func (s *Stack) postgresProcess(r topology.Region) processSpec {
 	return processSpec{
 		name:            "postgres-" + r.Name,
 		listenAddresses: []string{r.Postgres},
-		settings:        processSettings{restartOnly: r.Postgres},
+		settings:        processSettings{requiringRestart: r.Postgres},
 		prepareCommand: func(ctx context.Context, report func(string)) (*exec.Cmd, error) {
 			return s.postmasterCommand(ctx, r, report)
 		},
@@ -71,12 +71,12 @@ func (s *Stack) postgresProcess(r topology.Region) processSpec {
 // postmasterCommand installs Postgres and initializes the region's cluster if necessary, and returns the command that
 // runs it.
 func (s *Stack) postmasterCommand(ctx context.Context, r topology.Region, report func(string)) (*exec.Cmd, error) {
-	s.installMu.Lock()
+	s.postgresInstallMu.Lock()
 	bin, err := postgres.EnsureInstalled(ctx, report)
 	if err == nil {
 		_, err = postgres.PrepareDataRoot(ctx, s.statePath("postgres"), report)
 	}
-	s.installMu.Unlock()
+	s.postgresInstallMu.Unlock()
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +152,7 @@ func (s *Stack) witnessProcess() processSpec {
 	return processSpec{
 		name:            region.Witness,
 		listenAddresses: []string{at.HTTP, at.NATS},
-		settings:        processSettings{withTLSSettings(at, s.topo), topologyAsReloadableSetting(peerSettings(*s.topo))},
+		settings:        processSettings{withTLSSettings(at, s.topo), topologyAsReloadableSetting(topologySubsetForPeering(*s.topo))},
 		prepareCommand: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			return s.ProgramCommand(ctx, "witness", "-topology", s.topologyFile(), "-data", s.statePath(region.Witness))
 		},

@@ -14,22 +14,22 @@ import (
 )
 
 // hasAddressConflict reports whether any of the processes needs an address on which a different process is listening.
-func hasAddressConflict(ctx context.Context, parts []processSpec, ours map[string]int) bool {
-	return slices.ContainsFunc(parts, func(p processSpec) bool {
+func hasAddressConflict(ctx context.Context, processes []processSpec, stackPids map[string]int) bool {
+	return slices.ContainsFunc(processes, func(p processSpec) bool {
 		return slices.ContainsFunc(p.listenAddresses, func(address string) bool {
 			holder := (*process.AddressInUseError)(nil)
-			return errors.As(process.CheckAddressFree(ctx, address), &holder) && holder.Pid != ours[p.name]
+			return errors.As(process.CheckAddressFree(ctx, address), &holder) && holder.Pid != stackPids[p.name]
 		})
 	})
 }
 
 // checkPorts returns an error if a program outside the stack is listening on an address that the processes need.
-func checkPorts(ctx context.Context, parts []processSpec, ours map[string]int) error {
+func checkPorts(ctx context.Context, processes []processSpec, stackPids map[string]int) error {
 	var taken []error
-	for _, p := range parts {
+	for _, p := range processes {
 		for _, address := range p.listenAddresses {
 			err := process.CheckAddressFree(ctx, address)
-			if holder := (*process.AddressInUseError)(nil); errors.As(err, &holder) && slices.Contains(slices.Collect(maps.Values(ours)), holder.Pid) {
+			if holder := (*process.AddressInUseError)(nil); errors.As(err, &holder) && slices.Contains(slices.Collect(maps.Values(stackPids)), holder.Pid) {
 				continue
 			}
 			if err != nil {

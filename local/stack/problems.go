@@ -67,9 +67,9 @@ func (p *ProcessStatus) setProblems(found problemList) {
 func (p *statusResponse) selfReportedProblems() problemList {
 	found := problemList(p.Problems)
 	for _, job := range p.GC {
-		if job.OldestSeconds > maxGCDelaySeconds && job.Name != "erasures_aging" { // the job erasures_aging is exempt, because a delay of a day is normal for it
+		if job.BacklogAgeSeconds > maxGCDelaySeconds && job.Name != "erasures_aging" { // the job erasures_aging is exempt, because a delay of a day is normal for it
 			found.add("gc-behind", "Bring back what garbage collection waits for: see PangeaGarbageStays in the runbook.",
-				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
+				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.BacklogAgeSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
 		}
 	}
 	return found
@@ -102,14 +102,14 @@ func (all statusResponses) networkProblems(topo *topology.Topology, p *statusRes
 
 // addPeerProblem adds a problem if a region reports its peer as unreachable, deregistered or not ready. If this program
 // can reach a peer that the region cannot, it suggests checking the firewall.
-func (p *problemList) addPeerProblem(topo *topology.Topology, peer region.PeerStatus, responds bool) {
+func (p *problemList) addPeerProblem(topo *topology.Topology, peer region.PeerStatus, reachableFromHere bool) {
 	r, _ := topo.Region(peer.Region)
 	stream := r.NATS
 	if cluster, ok := topo.Cluster(peer.Region); ok {
 		stream = strings.Join(cluster.Servers, ", ")
 	}
 	switch {
-	case !peer.Reachable && responds:
+	case !peer.Reachable && reachableFromHere:
 		p.add("unreachable", firewallRemedy(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
 	case !peer.Reachable:
 		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "cannot reach %s", peer.Region)

@@ -51,12 +51,12 @@ func sameExecutable(a, b string) bool {
 
 // replaceAtomically replaces file so that readers never see partial content. The callback creates the new file at a
 // temporary path, which is then renamed.
-func replaceAtomically(file string, make func(next string) error) error {
+func replaceAtomically(file string, create func(next string) error) error {
 	next := file + ".next"
 	if err := os.Remove(next); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	if err := make(next); err != nil {
+	if err := create(next); err != nil {
 		return err
 	}
 	return os.Rename(next, file)

@@ -18,8 +18,8 @@ const (
 	// readyTimeout bounds the wait for one process to become ready. Postgres may need crash recovery, and a region may
 	// have to install a large snapshot and then catch up (I13).
 	readyTimeout = 10 * time.Minute
-	// progressInterval is how often waitReady reports why a process is not ready yet.
-	progressInterval = 2 * time.Second
+	// progressReportInterval is how often waitReady reports why a process is not ready yet.
+	progressReportInterval = 2 * time.Second
 )
 
 // httpProbe returns a readiness check that succeeds if a GET of url returns 200.
@@ -52,7 +52,7 @@ func (s *Stack) waitReady(ctx context.Context, p processSpec, logOffset int64, n
 		if _, alive, err := process.Find(s.pidFile(p.name)); err != nil || !alive {
 			return false, errors.Join(err, s.startupCrashError(p, logOffset))
 		}
-		if time.Since(noted) > progressInterval {
+		if time.Since(noted) > progressReportInterval {
 			note(reason.Error())
 			noted = time.Now()
 		}

@@ -33,21 +33,21 @@ func (s *Stack) reloadProcess(ctx context.Context, p processSpec, previous map[s
 
 // sighupReloader returns a function that makes a process reload its configuration. The function sends SIGHUP, and then
 // polls the process's status until isApplied returns true.
-func sighupReloader[Page any](s *Stack, part, address, path string, applied func(Page) bool) func(context.Context, map[string]string) error {
+func sighupReloader[Page any](s *Stack, processName, address, path string, isApplied func(Page) bool) func(context.Context, map[string]string) error {
 	return func(ctx context.Context, _ map[string]string) error {
-		if err := process.Signal(s.pidFile(part), syscall.SIGHUP); err != nil {
+		if err := process.Signal(s.pidFile(processName), syscall.SIGHUP); err != nil {
 			return err
 		}
 		return poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 			var page Page
 			err := request.GetJSON(ctx, trust.NewUnproxiedClient(s.topo), "http://"+address, path, &page)
-			return err == nil && applied(page), nil
+			return err == nil && isApplied(page), nil
 		})
 	}
 }
 
-func (s *Stack) regionOrWitnessReloader(part, address string) func(context.Context, map[string]string) error {
-	return sighupReloader(s, part, address, "/world", func(w region.WorldStatus) bool { return w.TopologyDigest == s.topo.World().Digest })
+func (s *Stack) regionOrWitnessReloader(processName, address string) func(context.Context, map[string]string) error {
+	return sighupReloader(s, processName, address, "/world", func(w region.WorldStatus) bool { return w.TopologyDigest == s.topo.World().Digest })
 }
 
 func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[string]string) error {

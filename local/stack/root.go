@@ -11,26 +11,26 @@ import (
 )
 
 // lastRootDirRecordFile returns the file in which Up records the stack's location, to detect later moves and copies.
-func (s *Stack) rootLocationFile() string { return s.statePath("run", "root") }
+func (s *Stack) lastRootDirRecordFile() string { return s.statePath("run", "root") }
 
 func (s *Stack) recordRootLocation() error {
 	now, err := os.Stat(s.rootDir)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(s.rootLocationFile(), fmt.Appendf(nil, "%d %s", inode(now), s.rootDir), 0o644)
+	return os.WriteFile(s.lastRootDirRecordFile(), fmt.Appendf(nil, "%d %s", inode(now), s.rootDir), 0o644)
 }
 
 func inode(folder os.FileInfo) uint64 { return folder.Sys().(*syscall.Stat_t).Ino }
 
 // previousRootLocation returns the path and inode that the stack's folder had when Up last ran. nowAtPath is nil if
 // that path no longer exists.
-func (s *Stack) previousRootLocation() (path string, there os.FileInfo, previous uint64) {
-	note, _ := os.ReadFile(s.rootLocationFile()) // ignore the error: older builds did not write this file
+func (s *Stack) previousRootLocation() (path string, nowAtPath os.FileInfo, inodeNumber uint64) {
+	note, _ := os.ReadFile(s.lastRootDirRecordFile()) // ignore the error: older builds did not write this file
 	number, path, _ := strings.Cut(string(note), " ")
-	previous, _ = strconv.ParseUint(number, 10, 64)
-	there, _ = os.Stat(path)
-	return path, there, previous
+	inodeNumber, _ = strconv.ParseUint(number, 10, 64)
+	nowAtPath, _ = os.Stat(path)
+	return path, nowAtPath, inodeNumber
 }
 
 // rootDirMoved reports whether the stack's folder has been moved or copied since Up last ran. Running processes would
@@ -41,9 +41,9 @@ func (s *Stack) rootDirMoved() bool {
 	return path != "" && err == nil && !os.SameFile(there, now)
 }
 
-// checkNotCopiedLive returns an error if this folder may have been copied while its databases were running. Such a copy is
+// checkNotCopiedWhileRunning returns an error if this folder may have been copied while its databases were running. Such a copy is
 // inconsistent, which Postgres does not always detect.
-func (s *Stack) checkNotCopiedLive() error {
+func (s *Stack) checkNotCopiedWhileRunning() error {
 	path, original, previous := s.previousRootLocation()
 	if !s.rootDirMoved() || original == nil || inode(original) != previous {
 		return nil // the folder is not a copy, or its original is gone

@@ -48,7 +48,7 @@ func (s *Stack) SaveDisks(ctx context.Context, region string) error {
 
 // RestoreDisks restarts a running region's Postgres on the copy made by SaveDisks. With wholeMachine, it also restores
 // the NATS stream and restarts the region. It does not wait for readiness.
-func (s *Stack) RestoreDisks(ctx context.Context, region string, machine bool) error {
+func (s *Stack) RestoreDisks(ctx context.Context, region string, wholeMachine bool) error {
 	r, err := s.regionWithLocalDatabase(region)
 	if err != nil {
 		return err
@@ -56,10 +56,10 @@ func (s *Stack) RestoreDisks(ctx context.Context, region string, machine bool) e
 	if err := s.checkSavedCopyExists(region); err != nil {
 		return err
 	}
-	if !machine {
-		return s.killRunAndRestart(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
+	if !wholeMachine {
+		return s.withProcessesKilledThenRestart(ctx, []string{"postgres-" + region}, func() error { return s.restoreDatabase(ctx, r) })
 	}
-	return s.killRunAndRestart(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
+	return s.withProcessesKilledThenRestart(ctx, []string{"postgres-" + region, "region-" + region}, func() error {
 		return errors.Join(s.restoreDatabase(ctx, r), s.restoreStream(ctx, region))
 	})
 }
@@ -99,8 +99,8 @@ func copyTree(ctx context.Context, from, to string) error {
 	return process.Run(exec.CommandContext(ctx, "cp", "-a", from, to))
 }
 
-// killRunAndRestart kills the named processes, calls do, and restarts them even if do fails.
-func (s *Stack) killRunAndRestart(ctx context.Context, names []string, do func() error) error {
+// withProcessesKilledThenRestart kills the named processes, calls do, and restarts them even if do fails.
+func (s *Stack) withProcessesKilledThenRestart(ctx context.Context, names []string, do func() error) error {
 	return s.withProcessesKilled(ctx, names, func() error {
 		failed := []error{do()}
 		for _, p := range slices.Concat(s.startupStages...) {

@@ -39,8 +39,8 @@ func EnableTLS(root string) error {
 	})
 }
 
-// removeTrustSetting removes the "trust" key from topology.yaml if its value is localTrustDir.
-func (s *Stack) removeTrustSetting() error {
+// removeTrustDirFromTopology removes the "trust" key from topology.yaml if its value is localTrustDir.
+func (s *Stack) removeTrustDirFromTopology() error {
 	if s.topo.TrustPath != localTrustDir {
 		return nil
 	}
@@ -106,9 +106,9 @@ func (a tlsSettings) rejectsConnectionsFrom(b tlsSettings) bool {
 }
 
 // withTLSSettings adds the topology's TLS settings, if any, to restartSettings.
-func withTLSSettings(fixed any, world *topology.Topology) any {
+func withTLSSettings(restartSettings any, world *topology.Topology) any {
 	if world.TrustPath == "" {
-		return fixed
+		return restartSettings
 	}
-	return map[string]any{"at": fixed, "trust": world.TrustPath, "insecure": world.Insecure}
+	return map[string]any{"at": restartSettings, "trust": world.TrustPath, "insecure": world.Insecure}
 }

@@ -15,21 +15,21 @@ import (
 
 // processSettings is the subset of topology.yaml that one process depends on.
 type processSettings struct {
-	restartOnly any               // settings whose change requires a restart
-	reloadable  map[string]string // settings that the running process can reload; nil if it cannot reload
+	requiringRestart any               // settings whose change requires a restart
+	reloadable       map[string]string // settings that the running process can reload; nil if it cannot reload
 }
 
 // settingsSeparator divides a process's settings file into the settings that require a restart and those that can be
 // reloaded. Older builds, which cannot reload, do not write it.
 const settingsSeparator = "---\n"
 
-func (s processSettings) restartOnlyYAML() (string, error) {
-	text, err := yaml.Marshal(s.restartOnly)
+func (s processSettings) restartSettingsYAML() (string, error) {
+	text, err := yaml.Marshal(s.requiringRestart)
 	return string(text), err
 }
 
 func (s processSettings) encodeYAML() (string, error) {
-	fixed, err := s.restartOnlyYAML()
+	fixed, err := s.restartSettingsYAML()
 	if err != nil || s.reloadable == nil {
 		return fixed, err
 	}
@@ -39,11 +39,11 @@ func (s processSettings) encodeYAML() (string, error) {
 
 // regionSettings returns the settings that the process of region r depends on.
 func regionSettings(r topology.Region, world topology.Topology) processSettings {
-	return processSettings{world.StartupSettings(r.Name), topologyAsReloadableSetting(peerSettings(world))}
+	return processSettings{world.StartupSettings(r.Name), topologyAsReloadableSetting(topologySubsetForPeering(world))}
 }
 
-// peerSettings returns the subset of the topology that a region or witness needs to work with its peers.
-func peerSettings(world topology.Topology) topology.Topology {
+// topologySubsetForPeering returns the subset of the topology that a region or witness needs to work with its peers.
+func topologySubsetForPeering(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
 		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, PinsToRemove: world.PinsToRemove,
 	}
@@ -92,7 +92,7 @@ func (s *Stack) diffSettings(p processSpec) (c settingsChange, err error) {
 		return c, err
 	}
 	fixed, reloadable, canReload := strings.Cut(string(then), settingsSeparator)
-	if same, _ := p.settings.restartOnlyYAML(); !canReload || fixed != same {
+	if same, _ := p.settings.restartSettingsYAML(); !canReload || fixed != same {
 		var previous tlsSettings
 		_ = yaml.Unmarshal([]byte(fixed), &previous) // on error, previous stays zero, which means no TLS
 		now := tlsSettings{TrustDir: s.topo.TrustPath, Insecure: s.topo.Insecure}
@@ -119,7 +119,9 @@ func (s *Stack) saveSettings(p processSpec) error {
 
 const settingsSuffix = ".settings"
 
-func (s *Stack) settingsFile(part string) string { return s.statePath("run", part+settingsSuffix) }
+func (s *Stack) settingsFile(processName string) string {
+	return s.statePath("run", processName+settingsSuffix)
+}
 
 // stopOutdatedProcesses stops the named processes, which were changed in or removed from topology.yaml, and reports the reason.
 func (s *Stack) stopOutdatedProcesses(ctx context.Context, names []string, report ProgressFunc) error {

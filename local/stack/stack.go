@@ -32,7 +32,7 @@ type Stack struct {
 	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
 	UseAllCPUs bool
 
-	installMu sync.Mutex // serializes the search for Postgres, which may install it
+	postgresInstallMu sync.Mutex // serializes the search for Postgres, which may install it
 }
 
 // Open reads topology.yaml in root. It starts nothing.
@@ -74,8 +74,8 @@ func (s *Stack) Topology() *topology.Topology { return s.topo }
 // ProcessNames returns the names of the stack's processes, in starting order.
 func (s *Stack) ProcessNames() []string { return processNames(slices.Concat(s.startupStages...)) }
 
-func processNames(parts []processSpec) (names []string) {
-	for _, p := range parts {
+func processNames(processes []processSpec) (names []string) {
+	for _, p := range processes {
 		names = append(names, p.name)
 	}
 	return names
@@ -87,23 +87,23 @@ func (s *Stack) SelectProcesses(names []string) ([]string, error) {
 	if len(names) == 0 || slices.Contains(names, "all") {
 		return s.ProcessNames(), nil
 	}
-	var parts []string
+	var processes []string
 	for _, name := range names {
 		if slices.Contains(s.topo.RegionNames(), name) {
-			ofRegion := slices.DeleteFunc(s.ProcessNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+name) })
-			parts = append(parts, ofRegion...)
+			ofRegion := slices.DeleteFunc(s.ProcessNames(), func(processName string) bool { return !strings.HasSuffix(processName, "-"+name) })
+			processes = append(processes, ofRegion...)
 			continue
 		}
 		if _, err := s.findProcess(name); err != nil {
 			return nil, fmt.Errorf("%w; a region stands for all of its own", err)
 		}
-		parts = append(parts, name)
+		processes = append(processes, name)
 	}
-	slices.Sort(parts)
-	return slices.Compact(parts), nil
+	slices.Sort(processes)
+	return slices.Compact(processes), nil
 }
 
-func (s *Stack) LogFile(part string) string { return s.statePath("log", part+".log") }
+func (s *Stack) LogFile(processName string) string { return s.statePath("log", processName+".log") }
 
 // Kill sends SIGKILL to the named process and its children. Killing a dead process is not an error.
 func (s *Stack) Kill(name string) error {
@@ -178,4 +178,4 @@ func (s *Stack) statePath(elem ...string) string {
 	return filepath.Join(append([]string{s.rootDir, ".pangea"}, elem...)...)
 }
 
-func (s *Stack) pidFile(part string) string { return s.statePath("run", part+".pid") }
+func (s *Stack) pidFile(processName string) string { return s.statePath("run", processName+".pid") }

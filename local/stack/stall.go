@@ -21,8 +21,8 @@ func (s *Stack) StallCommits(ctx context.Context, region string, mode chaos.Stal
 	if err != nil {
 		return err
 	}
-	if part := "postgres-" + region; !s.Alive(part) || s.Paused(part) {
-		return fmt.Errorf("%s does not run, so its commits cannot hang: start it first", part)
+	if processName := "postgres-" + region; !s.Alive(processName) || s.Paused(processName) {
+		return fmt.Errorf("%s does not run, so its commits cannot hang: start it first", processName)
 	}
 	switch mode {
 	case chaos.StallCommitResponse:
@@ -30,7 +30,7 @@ func (s *Stack) StallCommits(ctx context.Context, region string, mode chaos.Stal
 	case chaos.StallSlowCommits:
 		return s.overridePostgresSettings(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds
 	}
-	return s.pauseWriterBackend(ctx, region)
+	return s.pauseWriterPostgresBackend(ctx, region)
 }
 
 // regionWithLocalDatabase returns the named region, or an error if its database is external.
@@ -61,9 +61,9 @@ func (s *Stack) overridePostgresSettings(ctx context.Context, r topology.Region,
 	return process.Signal(s.pidFile("postgres-"+r.Name), syscall.SIGHUP)
 }
 
-// pauseWriterBackend suspends the Postgres backend process through which the region commits its writes. It finds that
+// pauseWriterPostgresBackend suspends the Postgres backend process through which the region commits its writes. It finds that
 // backend as the only holder of an advisory lock.
-func (s *Stack) pauseWriterBackend(ctx context.Context, region string) error {
+func (s *Stack) pauseWriterPostgresBackend(ctx context.Context, region string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	db, err := s.OpenDatabase(region)
@@ -95,7 +95,7 @@ func (s *Stack) ResumeCommits(ctx context.Context, region string) error {
 	if err != nil || r.HasExternalDatabase() {
 		return err
 	}
-	if s.hasPausedBackend(region) {
+	if s.hasPausedPostgresBackend(region) {
 		err = process.Resume(ctx, s.pidFile("postgres-"+region))
 	}
 	return errors.Join(err, s.overridePostgresSettings(ctx, r, ""))
@@ -104,11 +104,11 @@ func (s *Stack) ResumeCommits(ctx context.Context, region string) error {
 // CommitsStalled reports whether StallCommits is blocking or delaying the commits of the region's database.
 func (s *Stack) CommitsStalled(region string) bool {
 	r, err := s.topo.Region(region)
-	return err == nil && !r.HasExternalDatabase() && (s.postgresCluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedBackend(region))
+	return err == nil && !r.HasExternalDatabase() && (s.postgresCluster(r, postgres.Binaries{}).HasOverrides() || s.hasPausedPostgresBackend(region))
 }
 
-// hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
-func (s *Stack) hasPausedBackend(region string) bool {
+// hasPausedPostgresBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
+func (s *Stack) hasPausedPostgresBackend(region string) bool {
 	paused, err := process.HasPausedChild(context.Background(), s.pidFile("postgres-"+region))
 	return err == nil && paused
 }

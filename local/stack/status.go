@@ -46,10 +46,10 @@ func (s *Stack) Status(ctx context.Context) ([]ProcessStatus, error) {
 			return all, nil
 		}
 	}
-	parts := slices.Concat(s.startupStages...)
-	all := make([]ProcessStatus, len(parts))
+	processes := slices.Concat(s.startupStages...)
+	all := make([]ProcessStatus, len(processes))
 	g, ctx := errgroup.WithContext(ctx)
-	for i, p := range parts {
+	for i, p := range processes {
 		g.Go(func() (err error) {
 			all[i], err = s.statusOf(ctx, p)
 			if all[i].State == StateReady || all[i].State == StateNotReady {
@@ -95,7 +95,7 @@ func (s *Stack) fetchProblems(ctx context.Context, p ProcessStatus) (found probl
 		if err == nil {
 			return read.selfReportedProblems()
 		}
-		if _, reason := classifyError(err); p.State == StateReady {
+		if _, reason := processStateFromError(err); p.State == StateReady {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // ProgressFunc receives the name of a process and a progress message about it. It is never called concurrently.
-type ProgressFunc func(part, note string)
+type ProgressFunc func(processName, note string)
 
 func discardProgress(string, string) {}
 
@@ -34,8 +34,8 @@ func (s *Stack) Up(ctx context.Context, report ProgressFunc) (started []string, 
 	if s, err = s.withCurrentTopology(); err != nil {
 		return nil, err
 	}
-	report = serializeProgress(report)
-	parts, changes, err := s.prepareStartup(ctx, report)
+	report = synchronizedProgressFunc(report)
+	processes, changes, err := s.prepareStartup(ctx, report)
 	if err == nil {
 		err = s.recordRootLocation()
 	}
@@ -47,15 +47,15 @@ func (s *Stack) Up(ctx context.Context, report ProgressFunc) (started []string, 
 			return nil, err
 		}
 	}
-	return processNames(parts), nil
+	return processNames(processes), nil
 }
 
 // startStage starts or reloads the processes of one startup stage concurrently. Processes that need a restart are
 // restarted one at a time, so that the others keep serving.
-func (s *Stack) startStage(ctx context.Context, row []processSpec, changes map[string]settingsChange, report ProgressFunc) error {
+func (s *Stack) startStage(ctx context.Context, stage []processSpec, changes map[string]settingsChange, report ProgressFunc) error {
 	g, ctx := errgroup.WithContext(ctx)
 	var renewed []processSpec
-	for _, p := range row {
+	for _, p := range stage {
 		switch c := changes[p.name]; {
 		case c.needsRestart:
 			renewed = append(renewed, p)
@@ -84,7 +84,7 @@ func (s *Stack) startStage(ctx context.Context, row []processSpec, changes map[s
 // prepareStartup works out which processes to start, restart or reload. It checks ports, and stops the processes that
 // were removed from topology.yaml. If a port conflict or a TLS change rules out a rolling restart, it also stops all
 // processes that need a restart.
-func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (parts []processSpec, changes map[string]settingsChange, err error) {
+func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (processes []processSpec, changes map[string]settingsChange, err error) {
 	if err := s.installExecutable(); err != nil {
 		return nil, nil, err
 	}
@@ -99,7 +99,7 @@ func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (parts 
 		pids = nil
 	}
 	if len(pids) == 0 {
-		if err := s.checkNotCopiedLive(); err != nil {
+		if err := s.checkNotCopiedWhileRunning(); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -118,24 +118,24 @@ func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (parts 
 			outdated = append(outdated, p.name)
 		}
 		if changes[p.name].needsRestart || pids[p.name] == 0 {
-			parts = append(parts, p)
+			processes = append(processes, p)
 		}
 	}
-	if err := checkPorts(ctx, parts, pids); err != nil {
+	if err := checkPorts(ctx, processes, pids); err != nil {
 		return nil, nil, err
 	}
-	if err := s.stopRemovedProcesses(ctx, s.removedProcesses(pids), report); err != nil {
+	if err := s.stopRemovedProcesses(ctx, s.processesRemovedFromTopology(pids), report); err != nil {
 		return nil, nil, err
 	}
-	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].incompatibleTLS })
-	if alone { // TLS is being switched on or off: restart all regions together, because old and new ones cannot connect
+	tlsToggled := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].incompatibleTLS })
+	if tlsToggled { // TLS is being switched on or off: restart all regions together, because old and new ones cannot connect
 		maps.DeleteFunc(changes, func(_ string, c settingsChange) bool { return c.needsRestart })
 	}
-	if alone || hasAddressConflict(ctx, parts, pids) {
+	if tlsToggled || hasAddressConflict(ctx, processes, pids) {
 		slices.Reverse(outdated) // stop in reverse starting order
 		err = s.stopOutdatedProcesses(ctx, outdated, report)
 	}
-	return parts, changes, err
+	return processes, changes, err
 }
 
 // Start starts or resumes the named process if necessary, and waits until it is ready.
@@ -226,12 +226,12 @@ func (s *Stack) spawnProcess(ctx context.Context, p processSpec, note func(strin
 	return process.Start(cmd, s.pidFile(p.name), s.LogFile(p.name))
 }
 
-// serializeProgress wraps a progress callback in a mutex, so that concurrent goroutines can share it.
-func serializeProgress(report ProgressFunc) ProgressFunc {
+// synchronizedProgressFunc wraps a progress callback in a mutex, so that concurrent goroutines can share it.
+func synchronizedProgressFunc(report ProgressFunc) ProgressFunc {
 	var mu sync.Mutex
-	return func(part, note string) {
+	return func(processName, note string) {
 		mu.Lock()
 		defer mu.Unlock()
-		report(part, note)
+		report(processName, note)
 	}
 }

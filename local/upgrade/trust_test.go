@@ -44,7 +44,7 @@ func (w *world) changesToTLS(t *testing.T) {
 	}
 	for _, r := range w.Topology().Regions {
 		for _, address := range []string{r.HTTP, r.Router} {
-			resp, _, err := request.Read("counter", "a").Send(w.ctx, request.DirectClient(), "http://"+address)
+			resp, _, err := request.Read("counter", "a").Send(w.ctx, request.NewClientWithoutProxy(), "http://"+address)
 			if err != nil || resp.StatusCode != http.StatusUnauthorized {
 				t.Errorf("a plain request to %s: %v, %v", address, resp, err)
 			}

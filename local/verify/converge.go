@@ -48,7 +48,7 @@ func (v *verifier) waitForEqualVectors(ctx context.Context) error {
 
 // pollVectors fetches the version vector of every region, and returns their element-wise maximum. lagDescription names
 // the regions that are unreachable or behind. It is empty if all vectors are equal.
-func (v *verifier) pollVectors(ctx context.Context) (heads crdt.Vector, missing string) {
+func (v *verifier) pollVectors(ctx context.Context) (heads crdt.Vector, lagDescription string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	statuses, errs := fetchFromAllRegions[region.Status](ctx, v, "/status")

@@ -23,13 +23,13 @@ var ErrDiverged = errors.New("the regions have diverged")
 
 // Compare waits until all regions have equal version vectors, and then reports the keys whose data differs. An error
 // means that the comparison could not be completed. Progress messages go to out.
-func Compare(ctx context.Context, tool trust.CLIAccess, regions map[string]string, out io.Writer) (Report, error) {
+func Compare(ctx context.Context, access trust.CLIAccess, regionURLs map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	v := &verifier{
-		regionURLs:  regions,
-		regionNames: slices.Sorted(maps.Keys(regions)),
-		client:      tool.Client(transport),
+		regionURLs:  regionURLs,
+		regionNames: slices.Sorted(maps.Keys(regionURLs)),
+		client:      access.Client(transport),
 		out:         out,
 	}
 	digests, err := v.fetchConvergedDigests(ctx)

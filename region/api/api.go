@@ -132,7 +132,7 @@ type Backends struct {
 	// UnfinishedErasures returns the first page of the erasures that are still in progress, and reports whether there are more.
 	UnfinishedErasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
 	// CountErasureMatches counts the records and handles (unique names) in this region that an erasure request would delete.
-	CountErasureMatches func(context.Context, region.Subject) (region.MatchCounts, error)
+	CountErasureMatches func(context.Context, region.Subject) (region.ErasureMatchCounts, error)
 	// StockReleaseRegion returns the name of the only region that may put frozen (blocked) stock back on sale.
 	StockReleaseRegion func() string
 	// FreezeEscrow stops all sales from this region's current share of the stock (its escrow account), and returns the name
@@ -157,10 +157,10 @@ type API struct {
 }
 
 // New returns an API and registers its metrics. Call Run to serve requests.
-func New(cfg Config, parts Backends) *API {
+func New(cfg Config, backends Backends) *API {
 	cfg = cfg.withDefaults()
 	a := &API{
-		Backends: parts, cfg: cfg,
+		Backends: backends, cfg: cfg,
 		deadlines:     newDeadlineCache(context.Background()),
 		servingCtx:    context.Background(),
 		metrics:       newMetrics(cfg.Registerer),
@@ -191,7 +191,7 @@ func (a *API) ServeRequest(req *fasthttp.RequestCtx) {
 	defer c.recoverPanic()
 	err := c.authorizeAndRoute()
 	if err == nil {
-		err = c.checkAndExecute()
+		err = c.checkPreconditionsAndExecute()
 	}
 	if err != nil {
 		c.respondError(err)

@@ -22,7 +22,7 @@ func (c *httpCall) isAtomicBatch() (bool, error) {
 		return false, nil
 	}
 	values := c.req.QueryArgs().PeekMulti("atomic")
-	atomic, err := strconv.ParseBool(joinValues(values))
+	atomic, err := strconv.ParseBool(joinWithCommas(values))
 	if err != nil { // Ignoring a misspelled parameter would silently lose atomicity.
 		return false, problemMalformed.withDetail("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
 	}
@@ -89,7 +89,7 @@ func (b *batchRequest) buildAtomicWrite() (region.Write, error) {
 		return all, problemMalformed.withDetail("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
 	}
 	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.
-		return all, region.ErrLargeBatch
+		return all, region.ErrBatchTooLarge
 	}
 	return all, b.checkResidency()
 }
@@ -114,7 +114,7 @@ func (b *batchRequest) checkResidency() error {
 		case home == "":
 			first, home = i, at
 		default:
-			return b.lineProblem(i, problemInvalid.withDetail("Send two batches: this key is pinned to %s, and the key of line %d to %s.", at, first+1, home))
+			return b.lineProblem(i, problemUnprocessable.withDetail("Send two batches: this key is pinned to %s, and the key of line %d to %s.", at, first+1, home))
 		}
 	}
 	if home == "" || home == b.api.cfg.Region {
@@ -123,11 +123,11 @@ func (b *batchRequest) checkResidency() error {
 	return b.lineProblem(first, b.api.checkKeyResidency(b.chunkLines[first].write.Key))
 }
 
-func (b *batchRequest) commitAtomic(all region.Write) (region.Result, error) {
-	if all.HasHandles() {
-		return b.api.Handles.CommitBatch(b.ctx, all, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackTimeout})
+func (b *batchRequest) commitAtomic(combined region.Write) (region.Result, error) {
+	if combined.ChangesHandles() {
+		return b.api.Handles.CommitBatch(b.ctx, combined, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackTimeout})
 	}
-	return b.api.Writer.Do(b.ctx, all)
+	return b.api.Writer.Do(b.ctx, combined)
 }
 
 // lineProblem returns the error response for an atomic batch whose line i (zero-based) failed with err.
@@ -135,10 +135,10 @@ func (b *batchRequest) lineProblem(i int, err error) *problem {
 	if denied, ok := errors.AsType[*region.HandleDeniedError](err); ok {
 		shown := b.api.Positions.Vector().Clone()
 		shown.Join(denied.Result.Position.Vector())
-		b.setVersion(shown)
-		err = b.problemForHandleOutcome(denied.Name, denied.Result, handleChange{b.chunkLines[i].write.Op, b.chunkLines[i].write.Value})
+		b.setResponseVector(shown)
+		err = b.problemForHandleOutcome(denied.Name, denied.Result, claimOrRelease{b.chunkLines[i].write.Op, b.chunkLines[i].write.Value})
 	}
 	p := b.asProblem(err)
-	p.batchLineNumber, p.lineOrErasureID = i+1, b.chunkLines[i].id
+	p.batchLineNumber, p.batchLineOrErasureID = i+1, b.chunkLines[i].id
 	return p
 }

@@ -26,7 +26,7 @@ func (c *httpCall) getDigest(query url.Values) error {
 	if class == 0 {
 		c.api.metrics.digests.lastDigest.Store(&digest)
 	}
-	c.setVersionFromText(digest.Vector)
+	c.parseAndSetResponseVector(digest.Vector)
 	return c.respondJSON(digest)
 }
 
@@ -47,7 +47,7 @@ func parseDigestScope(query url.Values) (class region.Class, bucket int, err err
 }
 
 func (c *httpCall) getLedger() error {
-	c.setVersion(c.api.Positions.Vector())
+	c.setResponseVector(c.api.Positions.Vector())
 	rows, err := c.api.Audit.Ledger(c.ctx)
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func (c *httpCall) getLedger() error {
 		Region string             `json:"region"`
 		Vector string             `json:"version_vector"`
 		Ledger []region.LedgerRow `json:"ledger"`
-	}{c.api.cfg.Region, c.version.headerValue, append([]region.LedgerRow{}, rows...)})
+	}{c.api.cfg.Region, c.responseVector.headerValue, append([]region.LedgerRow{}, rows...)})
 }
 
 func (c *httpCall) getStatus() error {
@@ -65,14 +65,14 @@ func (c *httpCall) getStatus() error {
 	if err != nil {
 		return err
 	}
-	c.setVersionFromText(status.Vector)
+	c.parseAndSetResponseVector(status.Vector)
 	return c.respondJSON(status)
 }
 
-// setVersionFromText sets the response's X-Version-Vector from the text form of a vector.
-func (c *httpCall) setVersionFromText(vector string) {
+// parseAndSetResponseVector sets the response's X-Version-Vector from the text form of a vector.
+func (c *httpCall) parseAndSetResponseVector(vector string) {
 	if v, err := crdt.ParseVector(vector); err == nil {
-		c.setVersion(v)
+		c.setResponseVector(v)
 	}
 }
 

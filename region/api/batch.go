@@ -33,7 +33,7 @@ func (c *httpCall) postBatch() error {
 	if err := b.acquireCommitSlot(); err != nil {
 		return err
 	}
-	c.version = &encodedVector{}
+	c.responseVector = &encodedVector{}
 	b.parseNextChunk(batchLinesPerCommit)
 	b.commitChunk()
 	c.setHeaders(http.StatusOK, contentNDJSON)
@@ -119,7 +119,7 @@ func (b *batchRequest) setVersionTrailer() error {
 			return err
 		}
 	}
-	header.Set("X-Version-Vector", b.version.headerValue)
+	header.Set("X-Version-Vector", b.responseVector.headerValue)
 	return nil
 }
 
@@ -197,13 +197,13 @@ func (b *batchRequest) appendResult(l *batchLine) {
 			out = append(out, `,"replayed":true`...)
 		}
 	}
-	if shown := b.version.vector; !shown.Covers(l.result.Vector) {
+	if shown := b.responseVector.vector; !shown.Covers(l.result.Vector) {
 		shown = shown.Clone()
 		shown.Join(l.result.Vector)
-		b.setVersion(shown)
+		b.setResponseVector(shown)
 	}
-	if l.err == nil || b.version.headerValue != "" {
-		out = b.appendVersion(out)
+	if l.err == nil || b.responseVector.headerValue != "" {
+		out = b.appendVersionVector(out)
 	}
 	b.responseBody = append(out, '}', '\n')
 }

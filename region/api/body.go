@@ -13,9 +13,9 @@ import (
 var byteOrderMark = []byte("\ufeff")
 
 // bodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
-func bodyLimit(edit bool) int {
-	if edit {
-		return region.MaxEditBytes
+func bodyLimit(isTextEdit bool) int {
+	if isTextEdit {
+		return region.MaxTextEditBytes
 	}
 	return maxBodyBytes
 }
@@ -31,7 +31,7 @@ func (c *httpCall) readBody(limit int) error {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return problemTooLarge.withDetail("Send at most %d bytes.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return noRequestMemoryProblem()
+		return requestOverMemoryBudgetProblem()
 	case err != nil:
 		return readErrorProblem(err)
 	}
@@ -46,7 +46,7 @@ func (c *httpCall) readBody(limit int) error {
 
 // isGzipped reports whether the body is compressed with gzip. It returns an error for any other encoding.
 func (c *httpCall) isGzipped() (bool, error) {
-	encoding := joinValues(c.req.Request.Header.PeekAll("Content-Encoding"))
+	encoding := joinWithCommas(c.req.Request.Header.PeekAll("Content-Encoding"))
 	switch strings.ToLower(encoding) {
 	case "", "identity":
 		return false, nil
@@ -65,22 +65,22 @@ func (c *httpCall) decompressBody(limit int) error {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return problemTooLarge.withDetail("Send at most %d bytes, counted before they are compressed.", limit)
 	case errors.Is(err, httpserver.ErrNoMemory):
-		return noRequestMemoryProblem()
+		return requestOverMemoryBudgetProblem()
 	case err != nil:
 		return problemMalformed.withDetail("Send a whole gzip file, or no Content-Encoding: %.200v.", err)
 	}
 	return nil
 }
 
-func noRequestMemoryProblem() error {
+func requestOverMemoryBudgetProblem() error {
 	return problemBusy.withDetail("Nothing was written: other requests fill the memory, try again in a second.")
 }
 
-// noResponseMemoryProblem returns the error for a request that was executed, but whose response exceeds the server's
+// responseOverMemoryBudgetProblem returns the error for a request that was executed, but whose response exceeds the server's
 // memory budget.
-func (c *httpCall) noResponseMemoryProblem() error {
+func (c *httpCall) responseOverMemoryBudgetProblem() error {
 	if c.op.kind < kindBatch {
-		return noRequestMemoryProblem()
+		return requestOverMemoryBudgetProblem()
 	}
 	return problemUnknownOutcome.withDetail("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 }
@@ -94,9 +94,9 @@ func (c *httpCall) setIdempotencyHash() {
 }
 
 // setIdempotencyHashFor hashes requestLine, the body, X-Expires and If-Match, to detect reuse of an idempotency key.
-func (c *httpCall) setIdempotencyHashFor(request string) {
+func (c *httpCall) setIdempotencyHashFor(requestLine string) {
 	if c.options.idempotency.Key != "" {
-		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(request)).Next(c.body)
+		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(requestLine)).Next(c.body)
 		c.options.idempotency.Flags = region.RequestFlagsOf(c.options.expires, c.options.mustExist)
 	}
 }

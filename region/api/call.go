@@ -22,20 +22,20 @@ type httpCall struct {
 	ctx       context.Context
 	startedAt time.Time
 
-	resource    *resource
-	op          *operation // nil if no route and method match
-	caller      trust.Caller
-	trace       *trace.Request // nil if the request is not traced
-	problemName string         // name of the problem type, if the request failed
+	resource        *resource
+	op              *operation // nil if no route and method match
+	caller          trust.Caller
+	trace           *trace.Request // nil if the request is not traced
+	problemTypeName string         // name of the problem type, if the request failed
 
-	uri                   string // path and query, as sent
-	key                   string
-	handleChange          handleChange
-	options               requestOptions
-	version               *encodedVector // version vector of the response; nil until it is known
-	dbReplacementsAtStart uint64         // number of database rollbacks before this request read any data
-	streaming             bool           // whether the response body is sent after the handler has returned
-	cleanup               func()         // called when the call ends; may be nil
+	uri                    string // path and query, as sent
+	key                    string
+	claimOrRelease         claimOrRelease
+	options                requestOptions
+	responseVector         *encodedVector // version vector of the response; nil until it is known
+	dbRollbackCountAtStart uint64         // number of database rollbacks before this request read any data
+	streaming              bool           // whether the response body is sent after the handler has returned
+	cleanup                func()         // called when the call ends; may be nil
 
 	body         []byte // request body, decompressed
 	compactBody  []byte // request body as compact JSON
@@ -96,10 +96,10 @@ func (c *httpCall) reset() {
 
 func (c *httpCall) method() string { return string(c.req.Method()) }
 
-// checkAndExecute checks the operation's preconditions, cheapest first, and then executes the operation.
-func (c *httpCall) checkAndExecute() error {
+// checkPreconditionsAndExecute checks the operation's preconditions, cheapest first, and then executes the operation.
+func (c *httpCall) checkPreconditionsAndExecute() error {
 	op := c.op
-	if op.kind == kindAlwaysServed {
+	if op.kind == kindServedEvenIfNotReady {
 		return op.handler(c)
 	}
 	if op.kind >= kindReadWithBody {
@@ -129,7 +129,7 @@ func (c *httpCall) checkAndExecute() error {
 // checkReady returns an error if the operation needs a ready region and the region is not ready.
 func (c *httpCall) checkReady() error {
 	// Read the rollback count first. An earlier rollback fails the readiness check, and a later one changes the count.
-	c.dbReplacementsAtStart = c.api.Positions.DatabaseRollbackCount()
+	c.dbRollbackCountAtStart = c.api.Positions.DatabaseRollbackCount()
 	if c.op.kind >= kindRead {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return problemNotReady.withDetail("Try another region, or this one later: %s.", reason)
@@ -163,7 +163,7 @@ func (c *httpCall) failIfRolledBack(err error) error {
 // databaseRolledBack reports whether the database was replaced during the request. The data read may then be older than the
 // response's version vector.
 func (c *httpCall) databaseRolledBack() bool {
-	return c.api.Positions.DatabaseRollbackCount() != c.dbReplacementsAtStart
+	return c.api.Positions.DatabaseRollbackCount() != c.dbRollbackCountAtStart
 }
 
 // execute waits for the client's X-Min-Version-Vector, and then calls the operation's handler.
@@ -173,7 +173,7 @@ func (c *httpCall) execute(op *operation) error {
 			return err
 		}
 		if op.kind == kindRead {
-			c.setVersion(c.api.Positions.Vector()) // Take the version vector before reading, so that the data is at least as new as the vector.
+			c.setResponseVector(c.api.Positions.Vector()) // Take the version vector before reading, so that the data is at least as new as the vector.
 		}
 	}
 	if op.kind >= kindWrite {
@@ -225,8 +225,8 @@ func (c *httpCall) waitForMinVector() error {
 				return badVectorProblem(fmt.Errorf("there is no region %.32q", log.Region))
 			}
 		}
-		c.setVersion(c.api.Positions.Vector())
-		return problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.version.headerValue)
+		c.setResponseVector(c.api.Positions.Vector())
+		return problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.responseVector.headerValue)
 	}
 	return nil
 }

@@ -57,13 +57,13 @@ func (c *httpCall) getChanges() error {
 	if !httpserver.BeginStream(c.req, 1) {
 		return problemBusy.withDetail("The region has too many watchers. Try again in a second, here or in another region.")
 	}
-	c.waitForCursor(cursor)
+	c.waitUntilCursorApplied(cursor)
 	w := c.api.Feed.Watch(prefixes)
 	c.cleanup, w.HeartbeatsAsEvents = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
 	if err := c.resumeWatcher(w, cursor); err != nil {
 		return err
 	}
-	c.setVersion(w.StartVector())
+	c.setResponseVector(w.StartVector())
 	c.setHeaders(http.StatusOK, contentEventStream)
 	c.req.Response.Header.Set("X-Accel-Buffering", "no")
 	pins := c.pinsOverlapping(prefixes)
@@ -90,9 +90,9 @@ func (c *httpCall) parseWatchRequest() (prefixes []string, cursor crdt.Vector, e
 	return prefixes, cursor, nil
 }
 
-// waitForCursor waits briefly until this region has applied the entries that the client has already seen elsewhere.
+// waitUntilCursorApplied waits briefly until this region has applied the entries that the client has already seen elsewhere.
 // Otherwise the feed would deliver them again.
-func (c *httpCall) waitForCursor(cursor crdt.Vector) {
+func (c *httpCall) waitUntilCursorApplied(cursor crdt.Vector) {
 	if !c.api.Positions.Vector().Covers(cursor) {
 		ctx, cancel := context.WithTimeout(c.api.servingCtx, c.options.minVectorTimeout)
 		defer cancel()
@@ -125,7 +125,7 @@ func (c *httpCall) prepareFeedStartEvent(pins region.Pins) []byte {
 	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
 	}
-	start := appendJSONString([]byte(`{"version_vector":`), c.version.headerValue)
+	start := appendJSONString([]byte(`{"version_vector":`), c.responseVector.headerValue)
 	return append(c.appendPrefixesPinnedElsewhere(start, pins), '}')
 }
 

@@ -40,9 +40,9 @@ func singleRecordRoutes() []route {
 		{"PATCH", "/prefs/{key}", kindWrite, (*httpCall).patchPrefs},
 		{"GET", "/text/{key}", kindRead, (*httpCall).getText},
 		{"POST", "/text/{key}/splice", kindTextEdit, (*httpCall).spliceText},
-		{"GET", "/handle/{name}", kindRead, withQuery((*httpCall).getHandle)},
+		{"GET", "/handle/{name}", kindRead, withParsedQuery((*httpCall).getHandle)},
 		{"PUT", "/handle/{name}", kindWrite, (*httpCall).putHandle},
-		{"DELETE", "/handle/{name}", kindWrite, withQuery((*httpCall).deleteHandle)},
+		{"DELETE", "/handle/{name}", kindWrite, withParsedQuery((*httpCall).deleteHandle)},
 		{"GET", "/stock/{key}", kindRead, (*httpCall).getStock},
 		{"POST", "/stock/{key}/add", kindWrite, func(c *httpCall) error { return c.changeStock(region.AddStock) }},
 		{"POST", "/stock/{key}/take", kindWrite, func(c *httpCall) error { return c.changeStock(region.TakeStock) }},
@@ -85,7 +85,7 @@ func parseBatchOp(op []byte, in *rawJSONFields) (w region.Write, err error) {
 		}
 	case `"profile.put"`:
 		if w.Op, w.Value = region.PutProfile, string(in.take(batchFieldValue)); w.Value == "" {
-			err = problemInvalid.withDetail(`Send "value": any JSON value.`)
+			err = problemUnprocessable.withDetail(`Send "value": any JSON value.`)
 		}
 	case `"prefs.patch"`:
 		w.Op = region.PatchPrefs
@@ -109,7 +109,7 @@ func parseBatchOp(op []byte, in *rawJSONFields) (w region.Write, err error) {
 		w.Value, err = parseName("claimant", in.take(batchFieldClaimant))
 	default:
 		if w.RecordClass = parseDeleteOp(op); w.RecordClass == 0 {
-			return w, problemInvalid.withDetail(`Send "op" as %s.`, batchOpNames)
+			return w, problemUnprocessable.withDetail(`Send "op" as %s.`, batchOpNames)
 		}
 		w.Op = region.DeleteRecord
 	}
@@ -170,5 +170,5 @@ func (c *httpCall) reapplyLostWrite(lost region.Conflict) error {
 	case region.Text:
 		return c.commitTextAppend(lost.Loser.Value)
 	}
-	return problemInvalid.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
+	return problemUnprocessable.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
 }

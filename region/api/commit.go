@@ -40,7 +40,7 @@ func (c *httpCall) waitForAck(result *region.Result) error {
 }
 
 func (c *httpCall) setCommitHeaders(v crdt.Vector, replayed bool) {
-	c.setVersion(v)
+	c.setResponseVector(v)
 	if replayed {
 		c.req.Response.Header.Set("Idempotency-Replayed", "true")
 	}

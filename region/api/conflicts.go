@@ -21,7 +21,7 @@ func (c *httpCall) getConflicts(query url.Values) error {
 	if err != nil {
 		return err
 	}
-	c.setVersion(c.api.Positions.Vector())
+	c.setResponseVector(c.api.Positions.Vector())
 	conflicts, err := c.api.Audit.Conflicts(c.ctx, before, limit)
 	if err != nil {
 		return err
@@ -30,11 +30,11 @@ func (c *httpCall) getConflicts(query url.Values) error {
 		Region    string            `json:"region"`
 		Vector    string            `json:"version_vector"`
 		Conflicts []region.Conflict `json:"conflicts"`
-	}{c.api.cfg.Region, c.version.headerValue, append([]region.Conflict{}, conflicts...)})
+	}{c.api.cfg.Region, c.responseVector.headerValue, append([]region.Conflict{}, conflicts...)})
 }
 
-func (c *httpCall) parseConflictsPage(query url.Values) (before int64, limit int, err error) {
-	before, limit = math.MaxInt64, defaultConflictsPerPage
+func (c *httpCall) parseConflictsPage(query url.Values) (beforeID int64, limit int, err error) {
+	beforeID, limit = math.MaxInt64, defaultConflictsPerPage
 	if query.Get("limit") != "" {
 		if limit, err = strconv.Atoi(query.Get("limit")); err != nil || limit < 1 || limit > maxConflictsPerPage {
 			return 0, 0, problemMalformed.withDetail("Use a ?limit= from 1 to %d.", maxConflictsPerPage)
@@ -45,9 +45,9 @@ func (c *httpCall) parseConflictsPage(query url.Values) (before int64, limit int
 		if err != nil || id.Region != c.api.cfg.Region {
 			return 0, 0, problemMalformed.withDetail("Use the id of the last conflict of the page before, by the same region, as ?before=: this is %s.", c.api.cfg.Region)
 		}
-		before = id.Number
+		beforeID = id.Number
 	}
-	return before, limit, nil
+	return beforeID, limit, nil
 }
 
 // restoreConflict submits the losing write of a conflict again, so that it replaces the winner.

@@ -65,7 +65,7 @@ func objectMembers(object []byte) iter.Seq2[[]byte, []byte] {
 }
 
 // measureJSONValue returns the length and nesting depth of the first JSON value in b, which must be valid and compact.
-func measureJSONValue(b []byte) (length, deepest int) {
+func measureJSONValue(b []byte) (length, maxDepth int) {
 	level, quoted := 0, false
 	for i := 0; i < len(b); i++ {
 		switch ch := b[i]; {
@@ -79,16 +79,16 @@ func measureJSONValue(b []byte) (length, deepest int) {
 			quoted = true
 		case ch == '{' || ch == '[':
 			level++
-			deepest = max(deepest, level)
+			maxDepth = max(maxDepth, level)
 		case level == 0:
 			if ch == ',' || ch == ':' || ch == '}' || ch == ']' {
-				return i, deepest
+				return i, maxDepth
 			}
 		case ch == '}' || ch == ']':
 			level--
 		}
 	}
-	return len(b), deepest
+	return len(b), maxDepth
 }
 
 // unquoteName decodes a raw JSON string, and reports whether it is a valid name.

@@ -16,7 +16,7 @@ import (
 // replicates, and every region executes it (I17).
 func (c *httpCall) startErasure() error {
 	if c.options.expires != "" || c.options.mustExist {
-		return problemInvalid.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
+		return problemUnprocessable.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
 	}
 	subject, err := c.readErasureSubject()
 	if err != nil {
@@ -25,20 +25,20 @@ func (c *httpCall) startErasure() error {
 	c.key = uuid.NewString()
 	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countErasureMatches(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.problemType == problemNotAcknowledged {
-		p.lineOrErasureID, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
+		p.batchLineOrErasureID, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
 	if err != nil {
 		return err
 	}
 	c.req.Response.Header.Set("Location", "/erasures/"+result.Value)
-	c.responseBody = append(c.appendVersion(appendJSONString(append(c.responseBody[:0], `{"id":`...), result.Value)), '}')
+	c.responseBody = append(c.appendVersionVector(appendJSONString(append(c.responseBody[:0], `{"id":`...), result.Value)), '}')
 	c.send(http.StatusAccepted, contentJSON)
 	return nil
 }
 
 // countErasureMatches counts the records under the keys and prefixes that are to be erased. It returns nil if counting fails,
 // because the erasure must proceed anyway.
-func (c *httpCall) countErasureMatches(subject region.Subject) *region.MatchCounts {
+func (c *httpCall) countErasureMatches(subject region.Subject) *region.ErasureMatchCounts {
 	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.RequestTimeout/2)
 	defer cancel()
 	if m, err := c.api.CountErasureMatches(ctx, subject); err == nil {
@@ -58,8 +58,8 @@ func (c *httpCall) previewErasure() error {
 		return err
 	}
 	return c.respondJSON(struct {
-		Matched region.MatchCounts `json:"matched"`
-		Warning string             `json:"warning,omitempty"`
+		Matched region.ErasureMatchCounts `json:"matched"`
+		Warning string                    `json:"warning,omitempty"`
 	}{m, m.Warning()})
 }
 
@@ -96,25 +96,25 @@ func parseSubject(doc []byte) (s region.Subject, err error) {
 	if s.Keys, err = parseNames("keys", found[1]); err != nil {
 		return s, err
 	}
-	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxSubjectPatterns {
-		return s, problemInvalid.withDetail(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubjectPatterns)
+	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxPatternsPerErasure {
+		return s, problemUnprocessable.withDetail(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxPatternsPerErasure)
 	}
 	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsErasurePrefix(p) }); at >= 0 {
-		return s, problemInvalid.withDetail("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
+		return s, problemUnprocessable.withDetail("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
 	}
 	return s, nil
 }
 
 // parseNames parses a JSON member that must be an array of names, null, or absent.
-func parseNames(what string, raw []byte) (names []string, err error) {
+func parseNames(member string, raw []byte) (names []string, err error) {
 	var items []json.RawMessage
 	if raw != nil && json.Unmarshal(raw, &items) != nil {
-		return nil, problemInvalid.withDetail("Send %q as an array of strings.", what)
+		return nil, problemUnprocessable.withDetail("Send %q as an array of strings.", member)
 	}
 	for _, item := range items {
 		name, ok := unquoteName(item)
 		if !ok {
-			return nil, problemInvalid.withDetail("Send %q as strings of 1 to %d bytes of UTF-8 without control characters.", what, maxNameBytes)
+			return nil, problemUnprocessable.withDetail("Send %q as strings of 1 to %d bytes of UTF-8 without control characters.", member, maxNameBytes)
 		}
 		names = append(names, name)
 	}
@@ -131,7 +131,7 @@ func (c *httpCall) checkErasureResidency(keys []string) error {
 		case home == "":
 			first, home = key, at
 		default:
-			return problemInvalid.withDetail("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
+			return problemUnprocessable.withDetail("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
 		}
 	}
 	return c.api.checkKeyResidency(first)

@@ -30,7 +30,7 @@ func erasureCases() []contractCase {
 	}
 	refuse(400, "malformed", ``, `{`, `{"keys":["{key}"]} {}`, `{"keys":["{key}"],"keys":["b"]}`, "{\"keys\":[\"{key}\",\"\xff\"]}", `{"keys":["{key}","\ud800"]}`)
 	refuse(422, "impossible", `null`, `["{key}"]`, `"{key}"`, `{}`, `{"keys":[],"prefixes":null}`, `{"key":"{key}"}`, `{"Keys":["{key}"]}`,
-		`{"keys":["{key}"],"handles":["a"]}`, `{"keys":"{key}"}`, `{"keys":{"{key}":1}}`, `{"keys":["{key}"],"prefixes":"a/"}`, manyKeys(region.MaxSubjectPatterns))
+		`{"keys":["{key}"],"handles":["a"]}`, `{"keys":"{key}"}`, `{"keys":{"{key}":1}}`, `{"keys":["{key}"],"prefixes":"a/"}`, manyKeys(region.MaxPatternsPerErasure))
 	for _, bad := range []string{`42`, `null`, `["a/"]`, `""`, `"a\u0000/"`, `"a\n/"`, `"` + strings.Repeat("a", 256) + `/"`} {
 		refuse(422, "impossible", `{"keys":["{key}",`+bad+`]}`, `{"keys":["{key}"],"prefixes":[`+bad+`]}`)
 	}
@@ -101,7 +101,7 @@ func TestErasures_RefuseWritesToTheSubject(t *testing.T) {
 func TestErasures_ARepeatIsReplayed(t *testing.T) {
 	t.Parallel()
 	base := regiontest.New(t, regiontest.Options{Regions: []string{"us"}}).URL("us", "")
-	body := manyKeys(region.MaxSubjectPatterns - 1)
+	body := manyKeys(region.MaxPatternsPerErasure - 1)
 	gets(t, route(t, base), order+"/preview", body, 200, `{"matched":{"records":0,"handles":0},"warning":"No record`)
 	gets(t, base, order+"/preview", body+strings.Repeat(" ", 64<<10), 413, "too-large")
 	id := ordered(t, base, 202, body, "Idempotency-Key", "k")

@@ -18,11 +18,11 @@ func (c *httpCall) getHandle(query url.Values) error {
 		if err := c.waitForMinVector(); err != nil {
 			return err
 		}
-		if err := c.resolveHandleName(c.key); err != nil {
+		if err := c.useStoredHandleSpelling(c.key); err != nil {
 			return err
 		}
 		held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
-		return c.failIfRolledBack(c.respondHandle(held, err))
+		return c.failIfRolledBack(c.respondWithHandleResult(held, err))
 	case "", "strong":
 		return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
 	default:
@@ -44,7 +44,7 @@ func (c *httpCall) deleteHandle(query url.Values) error {
 	}
 	claimant := query.Get("claimant")
 	if !isValidName(claimant) {
-		return problemInvalid.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
+		return problemUnprocessable.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 	}
 	return c.claimOrReleaseHandle(region.ReleaseHandle, claimant)
 }
@@ -63,7 +63,7 @@ func parseQuery(raw string) (url.Values, error) {
 }
 
 func (c *httpCall) claimOrReleaseHandle(op region.Op, claimant string) error {
-	c.handleChange = handleChange{op, claimant}
+	c.claimOrRelease = claimOrRelease{op, claimant}
 	return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) {
 		return c.api.Handles.ClaimOrRelease(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
 	})
@@ -74,7 +74,7 @@ func (c *httpCall) claimOrReleaseHandle(op region.Op, claimant string) error {
 func (c *httpCall) serveInOwnerRegion(serve func(handles.AckOptions) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
-		err := c.resolveHandleName(asked)
+		err := c.useStoredHandleSpelling(asked)
 		if err == nil {
 			err = c.serveOrForward(forwarded, serve)
 		}
@@ -84,10 +84,10 @@ func (c *httpCall) serveInOwnerRegion(serve func(handles.AckOptions) (region.Res
 	}
 }
 
-// resolveHandleName replaces the unique name in the request by its stored Unicode spelling. Equivalent spellings are
+// useStoredHandleSpelling replaces the unique name in the request by its stored Unicode spelling. Equivalent spellings are
 // then routed and deduplicated alike.
-func (c *httpCall) resolveHandleName(asked string) error {
-	name, err := c.api.Handles.StoredSpelling(c.ctx, asked)
+func (c *httpCall) useStoredHandleSpelling(requestedName string) error {
+	name, err := c.api.Handles.StoredSpelling(c.ctx, requestedName)
 	if err != nil || name == c.key {
 		return err
 	}
@@ -103,9 +103,9 @@ func (c *httpCall) resolveHandleName(asked string) error {
 // serveOrForward serves a request for a unique name, or forwards it to the region that owns the name. A request is
 // forwarded a second time only if its sender asked for a relay.
 func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
-	onward := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
-	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
-		return c.forwardToOwner(onward)
+	isRelay := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
+	if (!forwarded || isRelay) && !c.api.Handles.Owns(c.key) {
+		return c.forwardToOwner(isRelay)
 	}
 	if err := c.waitForMinVector(); err != nil {
 		return err
@@ -114,16 +114,16 @@ func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions)
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
-	return c.respondHandle(result, err)
+	return c.respondWithHandleResult(result, err)
 }
 
-func (c *httpCall) forwardToOwner(onward bool) error {
-	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(onward), c.key, c.options.maxWait())
+func (c *httpCall) forwardToOwner(isRelay bool) error {
+	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(isRelay), c.key, c.options.maxWait())
 	if err != nil {
 		return err
 	}
 	passed := []string{"Content-Type", "X-Version-Vector", "Idempotency-Replayed", "Retry-After"}
-	if onward {
+	if isRelay {
 		passed = append(passed, handles.PositionHeader)
 	}
 	c.relayReply(reply, passed...)
@@ -131,8 +131,8 @@ func (c *httpCall) forwardToOwner(onward bool) error {
 }
 
 // forwardedRequest returns a copy of the request to send to another region.
-func (c *httpCall) forwardedRequest(onward bool) handles.ForwardedRequest {
-	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), AlreadyForwarded: onward}
+func (c *httpCall) forwardedRequest(isRelay bool) handles.ForwardedRequest {
+	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), AlreadyForwarded: isRelay}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
 			request.Header.Add(name, string(value))
@@ -152,15 +152,15 @@ func (c *httpCall) relayReply(reply handles.OwnerResponse, headers ...string) {
 	c.req.Response.SetBodyRaw(reply.Body)
 }
 
-// respondHandle responds with the result of reading, claiming or releasing a handle (unique name).
-func (c *httpCall) respondHandle(r region.Result, err error) error {
+// respondWithHandleResult responds with the result of reading, claiming or releasing a handle (unique name).
+func (c *httpCall) respondWithHandleResult(r region.Result, err error) error {
 	if r.Vector != nil {
 		c.setCommitHeaders(r.Vector, r.Replayed)
 	}
 	if err != nil {
 		return err
 	}
-	if err := c.problemForHandleOutcome(c.key, r, c.handleChange); err != nil {
+	if err := c.problemForHandleOutcome(c.key, r, c.claimOrRelease); err != nil {
 		return err
 	}
 	c.beginJSONResponse("name", "claimant")
@@ -176,20 +176,20 @@ func (c *httpCall) respondHandle(r region.Result, err error) error {
 	return c.finishJSONResponse(http.StatusOK)
 }
 
-// handleChange is a request to claim or release a handle (unique name).
-type handleChange struct {
+// claimOrRelease is a request to claim or release a handle (unique name).
+type claimOrRelease struct {
 	op       region.Op
 	claimant string
 }
 
 // problemForHandleOutcome returns a 409 error if the unique name is taken, a 404 if it is unclaimed, and otherwise nil.
-func (c *httpCall) problemForHandleOutcome(name string, r region.Result, asked handleChange) error {
+func (c *httpCall) problemForHandleOutcome(name string, r region.Result, requested claimOrRelease) error {
 	switch r.Outcome {
 	case region.HandleTaken:
 		p := problemHandleTaken.withDetail("Choose another handle, or let its holder release it.")
-		if asked.op == region.ReleaseHandle {
-			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", asked.claimant)
-		} else if asked.claimant == r.Value {
+		if requested.op == region.ReleaseHandle {
+			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", requested.claimant)
+		} else if requested.claimant == r.Value {
 			p = problemHandleTaken.withDetail("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
 		}
 		p.ownerRegion, p.currentClaimant = c.api.Handles.Owner(name), r.Value
@@ -213,9 +213,9 @@ func problemForHandleError(err error) *problem {
 		return p
 	}
 	if errors.Is(err, region.ErrBatchHandleConflict) {
-		return problemInvalid.withDetail("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
+		return problemUnprocessable.withDetail("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
 	}
-	if errors.Is(err, region.ErrContended) {
+	if errors.Is(err, region.ErrHandleContended) {
 		return problemBusy.withDetail("Nothing was written: too many requests contend for a handle, try again in a second.")
 	}
 	return nil

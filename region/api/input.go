@@ -24,7 +24,7 @@ func (v *rawJSONFields) take(at int) (raw []byte) {
 // or has any other member.
 func parseObject(doc []byte, names ...string) (found rawJSONFields, err error) {
 	if doc[0] != '{' {
-		return found, problemInvalid.withDetail("Send a JSON object.")
+		return found, problemUnprocessable.withDetail("Send a JSON object.")
 	}
 	for raw, value := range objectMembers(doc) {
 		name := raw[1 : len(raw)-1]
@@ -34,7 +34,7 @@ func parseObject(doc []byte, names ...string) (found rawJSONFields, err error) {
 		}
 		at := slices.Index(names, string(name))
 		if at < 0 {
-			return found, problemInvalid.withDetail("Leave out the member %.64s: it has no meaning here.", raw)
+			return found, problemUnprocessable.withDetail("Leave out the member %.64s: it has no meaning here.", raw)
 		}
 		found[at] = value
 	}
@@ -68,10 +68,10 @@ func (c *httpCall) parseNameFromBody(member string) (name string, err error) {
 }
 
 // parseName decodes a JSON string and checks it with isValidName. member labels the string in the error message.
-func parseName(what string, raw []byte) (string, error) {
+func parseName(member string, raw []byte) (string, error) {
 	s, ok := unquoteName(raw)
 	if !ok {
-		return "", problemInvalid.withDetail("Send %q as a string of 1 to %d bytes of UTF-8 without control characters.", what, maxNameBytes)
+		return "", problemUnprocessable.withDetail("Send %q as a string of 1 to %d bytes of UTF-8 without control characters.", member, maxNameBytes)
 	}
 	return s, nil
 }
@@ -83,7 +83,7 @@ func parseAmount(raw []byte) (int64, error) {
 	}
 	n, ok := parseInteger(raw)
 	if !ok || n < 1 {
-		return 0, problemInvalid.withDetail(`Send "by" as an integer from 1 to 2^63-1.`)
+		return 0, problemUnprocessable.withDetail(`Send "by" as an integer from 1 to 2^63-1.`)
 	}
 	return n, nil
 }
@@ -102,16 +102,16 @@ const maxPatchFields = 1000
 // parsePatch parses a one-level JSON merge patch, in which null removes a field.
 func parsePatch(object []byte) ([]region.Field, error) {
 	if len(object) == 0 || object[0] != '{' {
-		return nil, problemInvalid.withDetail("Send a JSON object with the fields to change; null removes one.")
+		return nil, problemUnprocessable.withDetail("Send a JSON object with the fields to change; null removes one.")
 	}
 	fields := make([]region.Field, 0, 4)
 	for raw, value := range objectMembers(object) {
 		name, ok := unquoteName(raw)
 		if !ok {
-			return nil, problemInvalid.withDetail("Name fields with 1 to %d bytes of UTF-8 without control characters, unlike %.64s.", maxNameBytes, raw)
+			return nil, problemUnprocessable.withDetail("Name fields with 1 to %d bytes of UTF-8 without control characters, unlike %.64s.", maxNameBytes, raw)
 		}
 		if len(fields) == maxPatchFields {
-			return nil, problemInvalid.withDetail("Change at most %d fields at once.", maxPatchFields)
+			return nil, problemUnprocessable.withDetail("Change at most %d fields at once.", maxPatchFields)
 		}
 		fields = append(fields, newPatchField(name, value))
 	}
@@ -136,7 +136,7 @@ func isMergePatch(contentType []byte) bool {
 func checkShallowPatch(fields []region.Field) error {
 	for _, f := range fields {
 		if strings.HasPrefix(f.Value, "{") {
-			return problemInvalid.withDetail("Fields merge one level deep: send the whole field %.64q as application/json.", f.Name)
+			return problemUnprocessable.withDetail("Fields merge one level deep: send the whole field %.64q as application/json.", f.Name)
 		}
 	}
 	return nil

@@ -56,7 +56,7 @@ func (c *httpCall) parseExpiresAndIfMatch() (err error) {
 	for name, value := range head.All() {
 		switch {
 		case string(name) == "X-Expires":
-			c.options.expires, err = parseExpiry("X-Expires", joinValues(head.PeekAll("X-Expires")))
+			c.options.expires, err = parseExpiry("X-Expires", joinWithCommas(head.PeekAll("X-Expires")))
 		case string(name) == "If-Match":
 			c.options.mustExist, err = true, checkIfMatch("If-Match", string(value))
 		case isConditionalHeader(name, value):
@@ -74,9 +74,9 @@ func (c *httpCall) parseExpiresAndIfMatch() (err error) {
 
 // parseLineExpiresAndIfMatch sets the expiry and the If-Match condition of the write w from the JSON members of a batch line.
 // The request's headers supply the defaults.
-func (c *httpCall) parseLineExpiresAndIfMatch(w *region.Write, expires, match []byte) (err error) {
+func (c *httpCall) parseLineExpiresAndIfMatch(w *region.Write, expires, ifMatch []byte) (err error) {
 	if !w.Class().Deletable() {
-		if isPresentAndNotNull(expires) || isPresentAndNotNull(match) {
+		if isPresentAndNotNull(expires) || isPresentAndNotNull(ifMatch) {
 			return problemMalformed.withDetail(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)
 		}
 		return nil
@@ -84,8 +84,8 @@ func (c *httpCall) parseLineExpiresAndIfMatch(w *region.Write, expires, match []
 	if w.MustExist = c.options.mustExist; w.Op != region.DeleteRecord {
 		w.Expires = c.options.expires
 	}
-	if isPresentAndNotNull(match) {
-		text, _ := unquoteName(match)
+	if isPresentAndNotNull(ifMatch) {
+		text, _ := unquoteName(ifMatch)
 		if w.MustExist, err = true, checkIfMatch(`"if_match"`, text); err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 	switch l.err = err; {
 	case b.atomic: // An atomic batch checks data residency and idempotency once, not per line.
 	case l.write.Op == region.ClaimHandle || l.write.Op == region.ReleaseHandle:
-		l.err = problemInvalid.withDetail("Send a batch with handles as POST /batch?atomic=true.")
+		l.err = problemUnprocessable.withDetail("Send a batch with handles as POST /batch?atomic=true.")
 	case err == nil && b.options.mustExist && !l.write.MustExist:
 		l.err = problemMalformed.withDetail(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
 	case err == nil:
@@ -89,7 +89,7 @@ func writeFromBatchLine(in rawJSONFields) (region.Write, error) {
 		return w, err
 	}
 	if slices.ContainsFunc(in[batchFieldOp+1:], func(raw []byte) bool { return raw != nil }) {
-		return w, problemInvalid.withDetail("Leave out the members that %s has no use for.", op)
+		return w, problemUnprocessable.withDetail("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = unquoteName(key)
 	if w.Class() == region.Handle { // Check the normalized name too, because normalization may make it too long.

@@ -39,12 +39,12 @@ func (c *httpCall) listRecords(class region.Class) error {
 	if err != nil {
 		return err
 	}
-	c.setVersion(page.Vector)
-	c.responseBody = c.appendItems(append(c.responseBody[:0], '{'), r, page)
+	c.setResponseVector(page.Vector)
+	c.responseBody = c.appendPageOfRecords(append(c.responseBody[:0], '{'), r, page)
 	if class.Pinnable() {
 		c.responseBody = c.appendPrefixesPinnedElsewhere(c.responseBody, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
-	c.responseBody = append(c.appendVersionForClass(c.responseBody, class), '}')
+	c.responseBody = append(c.appendVersionVectorForClass(c.responseBody, class), '}')
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
@@ -84,9 +84,9 @@ func checkListParameters(query url.Values) error {
 	return nil
 }
 
-// appendItems appends a page of records as the JSON member "items", followed by the pagination cursor. It omits
+// appendPageOfRecords appends a page of records as the JSON member "items", followed by the pagination cursor. It omits
 // leftover records whose keys are now pinned to another region.
-func (c *httpCall) appendItems(b []byte, r region.Range, page region.Page) []byte {
+func (c *httpCall) appendPageOfRecords(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
 	for i, item := range page.Items {

@@ -56,8 +56,8 @@ func (m *metrics) responseCounters(route string) (by [5]prometheus.Counter) {
 	return by
 }
 
-// latencyOf returns the latency histogram for an operation, or nil if operations of that kind are not timed.
-func (m *metrics) latencyOf(class string, t opKind) prometheus.Observer {
+// latencyHistogramFor returns the latency histogram for an operation, or nil if operations of that kind are not timed.
+func (m *metrics) latencyHistogramFor(class string, t opKind) prometheus.Observer {
 	switch t {
 	case kindRead:
 		return m.latency.WithLabelValues(class, "read")

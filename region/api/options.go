@@ -48,14 +48,14 @@ func (c *requestOptions) maxWait() time.Duration {
 	return c.ackTimeout + c.minVectorTimeout
 }
 
-func (c *httpCall) parseOptions(write bool) (err error) {
+func (c *httpCall) parseOptions(isWrite bool) (err error) {
 	c.options = requestOptions{minVectorTimeout: time.Second, ackTimeout: 2 * time.Second}
 	head := &c.req.Request.Header
-	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
+	if only := head.Peek("X-Only-Region"); isWrite && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
 		return problemWrongRegion.withDetail("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
 	}
 	if values := head.PeekAll("X-Min-Version-Vector"); len(values) > 0 {
-		if c.options.minVector, err = crdt.ParseVector(joinValues(values)); err != nil {
+		if c.options.minVector, err = crdt.ParseVector(joinWithCommas(values)); err != nil {
 			return badVectorProblem(err)
 		}
 	}
@@ -71,7 +71,7 @@ func (c *httpCall) parseOptions(write bool) (err error) {
 		c.options.minVectorTimeout, c.options.ackTimeout = wait, wait
 	}
 	c.options.preferMinimalResponse = httpserver.PrefersMinimal(preferences)
-	if !write {
+	if !isWrite {
 		return nil
 	}
 	if values := head.PeekAll("Idempotency-Key"); len(values) > 0 {
@@ -82,8 +82,8 @@ func (c *httpCall) parseOptions(write bool) (err error) {
 	return c.parseExpiresAndIfMatch()
 }
 
-// joinValues joins the values of a repeated header or parameter with commas.
-func joinValues(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
+// joinWithCommas joins the values of a repeated header or parameter with commas.
+func joinWithCommas(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
 
 func badVectorProblem(err error) *problem {
 	return problemMalformed.withDetail("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)

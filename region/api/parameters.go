@@ -65,7 +65,7 @@ func allowedQueryParameters(method, root, rest string) []string {
 
 // checkQuery rejects unsupported query parameters that look like options of this API. It ignores other unknown
 // parameters, such as cache busters (decision 044).
-func checkQuery(method, uri string, write bool) error {
+func checkQuery(method, uri string, isWrite bool) error {
 	path, query, _ := strings.Cut(uri, "?")
 	root, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	switch {
@@ -84,7 +84,7 @@ func checkQuery(method, uri string, write bool) error {
 		if decoded, err := url.QueryUnescape(name); err == nil {
 			name = decoded
 		}
-		if isHealthCheckLabel(path, name) {
+		if isMonitoringParameter(path, name) {
 			continue
 		}
 		if slices.Contains(takes, name) {
@@ -92,11 +92,11 @@ func checkQuery(method, uri string, write bool) error {
 				return problemMalformed.withDetail("Send ?%s= once.", name)
 			}
 			seen[name] = value
-		} else if advice := unknownParameterHint(name, write); advice != "" {
+		} else if advice := unknownParameterHint(name, isWrite); advice != "" {
 			return problemMalformed.withDetail("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
-		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && unknownParameterHint(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
+		} else if i := strings.LastIndexAny(value, "?;"); isWrite && i >= 0 && unknownParameterHint(strings.SplitN(value[i+1:], "=", 2)[0], isWrite) != "" {
 			return problemMalformed.withDetail("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
-		} else if write && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
+		} else if isWrite && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
 			return problemMalformed.withDetail("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
 		}
 	}
@@ -105,13 +105,13 @@ func checkQuery(method, uri string, write bool) error {
 
 // isMonitoringParameter reports whether name is a query parameter with which monitoring tools tag their requests. It
 // must be accepted, because a load balancer would mistake a 400 for an outage.
-func isHealthCheckLabel(path, name string) bool {
+func isMonitoringParameter(path, name string) bool {
 	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
 
 // unknownParameterHint returns the error hint for a parameter that the route does not take, or "" if the parameter can be
 // ignored.
-func unknownParameterHint(name string, write bool) string {
+func unknownParameterHint(name string, isWrite bool) string {
 	name = strings.Map(func(r rune) rune {
 		if strings.ContainsRune("-_.[]?$ ", r) {
 			return -1
@@ -119,7 +119,7 @@ func unknownParameterHint(name string, write bool) string {
 		return r
 	}, strings.TrimPrefix(strings.ToLower(name), "amp;"))
 	switch {
-	case strings.Contains(name, "dryrun"), isLikelyMisspelling(name, "dry", "dryrun"), write && isLikelyMisspelling(name, "noop whatif pretend preview simulate", "validateonly"):
+	case strings.Contains(name, "dryrun"), isLikelyMisspelling(name, "dry", "dryrun"), isWrite && isLikelyMisspelling(name, "noop whatif pretend preview simulate", "validateonly"):
 		return "It has no dry run, and nothing was done."
 	case isLikelyMisspelling(name, "from gap for to next atom follow", "prefix after limit order class bucket before", "atomic consistency"):
 		return "Correct the name, or leave it out."
@@ -133,8 +133,8 @@ func unknownParameterHint(name string, write bool) string {
 
 // isLikelyMisspelling reports whether name resembles a known word. wordsByMaxTypos[i] has the space-separated words
 // that match with up to i typos. Any word also matches with a final s or a doubled last character.
-func isLikelyMisspelling(name string, lists ...string) bool {
-	for edits, list := range lists {
+func isLikelyMisspelling(name string, wordsByMaxTypos ...string) bool {
+	for edits, list := range wordsByMaxTypos {
 		for word := range strings.SplitSeq(list, " ") {
 			if end, ok := strings.CutPrefix(name, word); ok && (end == "s" || end == word[len(word)-1:]) || withinEditDistance(name, word, edits) {
 				return true

@@ -33,8 +33,8 @@ func pinnedElsewhereProblem(prefix, home string) *problem {
 // problemForPinError maps the errors about keys that are pinned to one region to error responses. It returns nil for other
 // errors.
 func problemForPinError(err error) *problem {
-	if errors.Is(err, region.ErrPinnedPeerAck) {
-		return problemInvalid.withDetail("Leave out X-Ack: no other region may store this key.")
+	if errors.Is(err, region.ErrPeerAckOnPinnedKey) {
+		return problemUnprocessable.withDetail("Leave out X-Ack: no other region may store this key.")
 	}
 	if p := (*region.PinnedError)(nil); errors.As(err, &p) {
 		return pinnedElsewhereProblem(p.Prefix, p.Home)

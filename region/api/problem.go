@@ -21,45 +21,45 @@ type problemType struct {
 }
 
 var (
-	problemMalformed            = problemType{400, "malformed", "The request is malformed"}
-	problemBadKey               = problemType{400, "bad-key", "The key is invalid"}
-	problemUnauthorized         = problemType{401, "unauthorized", "The request has no valid credentials"}
-	problemForbidden            = problemType{403, "forbidden", "The role does not permit the request"}
-	problemCrossOrigin          = problemType{403, "cross-origin", "The request comes from another site"}
-	problemNoRoute              = problemType{404, "no-route", "There is no such route"}
-	problemRecordNotFound       = problemType{404, "absent", "Nothing is stored under this key"}
-	problemWrongMethod          = problemType{405, "wrong-method", "The route has no such method"}
-	problemHandleTaken          = problemType{409, "taken", "The handle is already claimed"}
-	problemErased               = problemType{409, "erased", "The key is being erased"}
-	problemSoldOut              = problemType{409, "sold-out", "Too few units are left"}
-	problemOutdatedEdit         = problemType{409, "outdated", "The text has changed too much since that version"}
-	problemLogTrimmed           = problemType{410, "trimmed", "The log entries are no longer retained"}
-	problemRequestTimeout       = problemType{408, "too-slow", "The request did not arrive in time"}
-	problemWrongRegion          = problemType{412, "other-region", "The request is for another region"}
-	problemRecordGone           = problemType{412, "gone", "The record does not exist"}
-	problemTooLarge             = problemType{413, "too-large", "The request is too large"}
-	problemContentType          = problemType{415, "wrong-type", "The content type is not JSON"}
-	problemBadEncoding          = problemType{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
-	problemNotHandleOwner       = problemType{421, "not-owner", "This region does not own the handle"}
-	problemWrongReleaseRegion   = problemType{421, "not-owner", "Another region releases stock"}
-	problemPinnedElsewhere      = problemType{421, "pinned", "The key is pinned to another region"}
-	problemInvalid              = problemType{422, "impossible", "The request is well-formed but invalid"}
-	problemOverflow             = problemType{422, "overflow", "The counter would overflow"}
-	problemIdempotencyKeyReused = problemType{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
-	problemRejectedByDatabase   = problemType{422, "rejected", "The database refused the write"}
-	problemHeadersTooLarge      = problemType{431, "head-too-large", "The request line and headers are too large"}
-	problemInternal             = problemType{500, "internal", "The region had an internal error"}
-	problemBusy                 = problemType{503, "busy", "Too many concurrent requests"}
-	problemUnavailable          = problemType{503, "unavailable", "The region's database is not available"}
-	problemNotLeader            = problemType{503, "unavailable", "The region is not the leader for any handle"}
-	problemNotReady             = problemType{503, "not-ready", "The region is not ready"}
-	problemNotYetWritable       = problemType{503, "unavailable", "The region cannot accept this write yet"} // Avoid the type "not-ready", on which routers fail over to another region.
-	problemNotCaughtUp          = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}
-	problemOwnerUnavailable     = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
-	problemHandleReserved       = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
-	problemEscrowUnavailable    = problemType{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
-	problemUnknownOutcome       = problemType{504, "unknown-outcome", "The outcome is unknown"}
-	problemNotAcknowledged      = problemType{504, "not-acknowledged", "The write was not acknowledged in time"}
+	problemMalformed               = problemType{400, "malformed", "The request is malformed"}
+	problemBadKey                  = problemType{400, "bad-key", "The key is invalid"}
+	problemUnauthorized            = problemType{401, "unauthorized", "The request has no valid credentials"}
+	problemForbidden               = problemType{403, "forbidden", "The role does not permit the request"}
+	problemCrossOrigin             = problemType{403, "cross-origin", "The request comes from another site"}
+	problemNoRoute                 = problemType{404, "no-route", "There is no such route"}
+	problemRecordNotFound          = problemType{404, "absent", "Nothing is stored under this key"}
+	problemWrongMethod             = problemType{405, "wrong-method", "The route has no such method"}
+	problemHandleTaken             = problemType{409, "taken", "The handle is already claimed"}
+	problemKeyBeingErased          = problemType{409, "erased", "The key is being erased"}
+	problemSoldOut                 = problemType{409, "sold-out", "Too few units are left"}
+	problemOutdatedEdit            = problemType{409, "outdated", "The text has changed too much since that version"}
+	problemLogTrimmed              = problemType{410, "trimmed", "The log entries are no longer retained"}
+	problemRequestTimeout          = problemType{408, "too-slow", "The request did not arrive in time"}
+	problemWrongRegion             = problemType{412, "other-region", "The request is for another region"}
+	problemRecordGone              = problemType{412, "gone", "The record does not exist"}
+	problemTooLarge                = problemType{413, "too-large", "The request is too large"}
+	problemContentType             = problemType{415, "wrong-type", "The content type is not JSON"}
+	problemBadEncoding             = problemType{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
+	problemNotHandleOwner          = problemType{421, "not-owner", "This region does not own the handle"}
+	problemWrongStockReleaseRegion = problemType{421, "not-owner", "Another region releases stock"}
+	problemPinnedElsewhere         = problemType{421, "pinned", "The key is pinned to another region"}
+	problemUnprocessable           = problemType{422, "impossible", "The request is well-formed but invalid"}
+	problemCounterOverflow         = problemType{422, "overflow", "The counter would overflow"}
+	problemIdempotencyKeyReused    = problemType{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
+	problemRejectedByDatabase      = problemType{422, "rejected", "The database refused the write"}
+	problemHeadersTooLarge         = problemType{431, "head-too-large", "The request line and headers are too large"}
+	problemInternal                = problemType{500, "internal", "The region had an internal error"}
+	problemBusy                    = problemType{503, "busy", "Too many concurrent requests"}
+	problemUnavailable             = problemType{503, "unavailable", "The region's database is not available"}
+	problemNotLeader               = problemType{503, "unavailable", "The region is not the leader for any handle"}
+	problemNotReady                = problemType{503, "not-ready", "The region is not ready"}
+	problemNotYetWritable          = problemType{503, "unavailable", "The region cannot accept this write yet"} // Avoid the type "not-ready", on which routers fail over to another region.
+	problemNotCaughtUp             = problemType{503, "not-caught-up", "The region has not applied what the client has seen"}
+	problemOwnerUnavailable        = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
+	problemHandleReserved          = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
+	problemEscrowUnavailable       = problemType{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
+	problemUnknownOutcome          = problemType{504, "unknown-outcome", "The outcome is unknown"}
+	problemNotAcknowledged         = problemType{504, "not-acknowledged", "The write was not acknowledged in time"}
 )
 
 // withDetail returns a problem of this type. The detail should be a sentence that says what the client can do.
@@ -76,7 +76,7 @@ type problem struct {
 	blockingRegion               string             // region that has reserved the requested name, or that holds the remaining stock
 	stockLevel                   *region.StockLevel // remaining stock, reported when a purchase fails
 	batchLineNumber              int                // rejected line of an atomic batch, counted from 1
-	lineOrErasureID              string
+	batchLineOrErasureID         string
 	pinnedPrefix, homeRegion     string  // for a key pinned to another region: the pinned prefix, and that region
 	currentText                  *string // current text, reported when an edit's base version is too old
 }
@@ -102,14 +102,14 @@ func (c *httpCall) asProblem(err error) *problem {
 		return problemNotHandleOwner.withDetail("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return problemUnavailable.withDetail("Nothing was written: try again in a second, here or in another region.")
-	case errors.Is(err, region.ErrLargeBatch):
+	case errors.Is(err, region.ErrBatchTooLarge):
 		return problemTooLarge.withDetail("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntryBytes>>10-12)
 	case errors.Is(err, region.ErrNotFound):
 		return problemRecordGone.withDetail("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrErased):
-		return problemErased.withDetail("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
+		return problemKeyBeingErased.withDetail("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
-		return problemOverflow.withDetail("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
+		return problemCounterOverflow.withDetail("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
 	case errors.Is(err, region.ErrIdempotencyKeyReused):
 		return problemIdempotencyKeyReused.withDetail("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
 	case errors.Is(err, region.ErrRejected):
@@ -141,14 +141,14 @@ func (c *httpCall) respondError(err error) {
 		c.req.Response.Header.Del("X-Pinned-To")
 	}
 	p := c.asProblem(err)
-	c.problemName = p.name
+	c.problemTypeName = p.name
 	c.api.metrics.errorResponses.WithLabelValues(p.name).Inc()
 	c.responseBody = c.appendProblem(append(c.responseBody[:0], '{'), p)
 	switch {
 	case p.currentText != nil:
-		c.responseBody = c.appendExactVersion(c.responseBody)
-	case c.version != nil:
-		c.responseBody = c.appendVersion(c.responseBody)
+		c.responseBody = c.appendUnshortenedVector(c.responseBody)
+	case c.responseVector != nil:
+		c.responseBody = c.appendVersionVector(c.responseBody)
 	}
 	c.responseBody = append(c.responseBody, '}')
 	if p.status == http.StatusServiceUnavailable {
@@ -165,7 +165,7 @@ func (c *httpCall) appendProblem(b []byte, p *problem) []byte {
 	b = appendJSONString(b, p.title)
 	b = appendJSONString(append(b, `,"detail":`...), p.detail)
 	for _, m := range [...]struct{ name, value string }{
-		{"owner", p.ownerRegion}, {"claimant", p.currentClaimant}, {"region", p.blockingRegion}, {"home", p.homeRegion}, {"prefix", p.pinnedPrefix}, {"id", p.lineOrErasureID},
+		{"owner", p.ownerRegion}, {"claimant", p.currentClaimant}, {"region", p.blockingRegion}, {"home", p.homeRegion}, {"prefix", p.pinnedPrefix}, {"id", p.batchLineOrErasureID},
 	} {
 		if m.value != "" {
 			b = appendJSONString(append(append(append(b, `,"`...), m.name...), `":`...), m.value)

@@ -31,9 +31,9 @@ func (c *httpCall) serveBulkRead() error {
 	if err != nil {
 		return err
 	}
-	c.setVersion(page.Vector)
+	c.setResponseVector(page.Vector)
 	if page.More || !c.encodeReadResults(lines, page.Items) {
-		c.version = nil // The error response has no data, and so no version vector.
+		c.responseVector = nil // The error response has no data, and so no version vector.
 		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxBulkReadBytes)
 	}
 	c.send(http.StatusOK, contentNDJSON)
@@ -75,7 +75,7 @@ func parseRecordRef(text []byte) (ref region.Ref, err error) {
 	}
 	class, _ := unquoteName(in[0])
 	if region.ClassNamed(class) == 0 {
-		return ref, problemInvalid.withDetail(`Send "class" as one of %v.`, region.Classes())
+		return ref, problemUnprocessable.withDetail(`Send "class" as one of %v.`, region.Classes())
 	}
 	key, _ := unquoteName(in[1])
 	if err := checkKey(key); err != nil {
@@ -138,5 +138,5 @@ func (c *httpCall) appendReadResultLine(b []byte, l bulkReadLine, item *region.I
 	if l.err == nil {
 		b = c.appendRecordJSON(b, item)
 	}
-	return append(c.appendVersionForClass(b, l.Class), '}', '\n')
+	return append(c.appendVersionVectorForClass(b, l.Class), '}', '\n')
 }

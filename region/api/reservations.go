@@ -14,7 +14,7 @@ func (c *httpCall) reserveHandles() error {
 	return servePeerRequest(c, func(request handles.ReserveRequest) (any, error) {
 		unfit := func(w handles.ReserveIntent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
 		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
-			return nil, problemInvalid.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
+			return nil, problemUnprocessable.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
 		}
 		return c.api.Handles.Reserve(c.ctx, request, c.options.ackTimeout), nil
 	})

@@ -87,14 +87,14 @@ func appendCounterValue(b []byte, value string) []byte {
 
 // finishJSONResponse appends the version vector to the JSON object in the response buffer, closes the object, and sends it.
 func (c *httpCall) finishJSONResponse(status int) error {
-	c.responseBody = append(c.appendVersion(c.responseBody), '}')
+	c.responseBody = append(c.appendVersionVector(c.responseBody), '}')
 	c.send(status, contentJSON)
 	return nil
 }
 
-// appendVersion appends the JSON member "version_vector".
-func (c *httpCall) appendVersion(b []byte) []byte {
-	return append(append(append(b, `,"version_vector":"`...), c.version.headerValue...), '"')
+// appendVersionVector appends the JSON member "version_vector".
+func (c *httpCall) appendVersionVector(b []byte) []byte {
+	return append(append(append(b, `,"version_vector":"`...), c.responseVector.headerValue...), '"')
 }
 
 // respondNoContent responds with 204 to a write that has "Prefer: return=minimal".
@@ -110,23 +110,23 @@ type encodedVector struct {
 	headerValue string
 }
 
-// setVersion sets the version vector of the response. The last encoding is cached, because the vector changes only once
+// setResponseVector sets the version vector of the response. The last encoding is cached, because the vector changes only once
 // per commit and most responses share it.
-func (c *httpCall) setVersion(v crdt.Vector) {
+func (c *httpCall) setResponseVector(v crdt.Vector) {
 	last := c.api.lastEncodedVector.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
 		last = &encodedVector{v, c.api.Positions.ShortenVector(v).String()}
 		c.api.lastEncodedVector.Store(last)
 	}
-	c.version = last
+	c.responseVector = last
 }
 
 // setHeaders sets the status, Content-Type and X-Version-Vector of the response.
 func (c *httpCall) setHeaders(status int, contentType string) {
 	c.req.SetStatusCode(status)
 	c.req.SetContentType(contentType)
-	if c.version != nil {
-		c.req.Response.Header.Set("X-Version-Vector", c.version.headerValue)
+	if c.responseVector != nil {
+		c.req.Response.Header.Set("X-Version-Vector", c.responseVector.headerValue)
 	}
 }
 
@@ -141,7 +141,7 @@ func (c *httpCall) send(status int, contentType string) {
 		return
 	}
 	if httpserver.ReserveResponseMemory(c.req, len(c.responseBody)) != nil {
-		c.respondError(c.noResponseMemoryProblem())
+		c.respondError(c.responseOverMemoryBudgetProblem())
 		return
 	}
 	c.req.Response.SetBodyRaw(c.responseBody) // SetBody would copy into a buffer that the connection retains.

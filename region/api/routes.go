@@ -17,9 +17,9 @@ import (
 // routeKey identifies a route of the form /root, /root/{key} or /root/{key}/action. Paths are neither cleaned nor
 // redirected, because a key may be any text.
 type routeKey struct {
-	firstSegment string
-	segmentCount int
-	action       string
+	firstSegment  string
+	segmentCount  int
+	actionSegment string
 }
 
 // resource holds the operations of one path pattern.
@@ -45,19 +45,19 @@ type operation struct {
 type opKind uint8
 
 const (
-	kindAlwaysServed opKind = iota // served in any state of the region
-	kindAuditRead                  // an operator's read, such as /digest; served even if the region is not ready
-	kindRead                       // reads one record; rejected unless the region is ready
-	kindList                       // lists records; has a latency metric separate from single-record reads
-	kindChangeFeed                 // streams changes indefinitely, so it has no latency metric
-	kindReadWithBody               // a read that is sent as POST, with a body
-	kindPeerRequest                // a request from another region; has no latency metric
-	kindBatch                      // a batch of writes; this and the later kinds may change data
-	kindWrite                      // a single write; the request is hashed to detect reuse of its idempotency key
-	kindTextEdit                   // a text edit, which may have a larger body than other writes
+	kindServedEvenIfNotReady opKind = iota // served in any state of the region
+	kindAuditRead                          // an operator's read, such as /digest; served even if the region is not ready
+	kindRead                               // reads one record; rejected unless the region is ready
+	kindList                               // lists records; has a latency metric separate from single-record reads
+	kindChangeFeed                         // streams changes indefinitely, so it has no latency metric
+	kindReadWithBody                       // a read that is sent as POST, with a body
+	kindPeerRequest                        // a request from another region; has no latency metric
+	kindBatch                              // a batch of writes; this and the later kinds may change data
+	kindWrite                              // a single write; the request is hashed to detect reuse of its idempotency key
+	kindTextEdit                           // a text edit, which may have a larger body than other writes
 )
 
-// maxBodyBytes limits the size of a request body or batch line. Text edits are limited by region.MaxEditBytes instead.
+// maxBodyBytes limits the size of a request body or batch line. Text edits are limited by region.MaxTextEditBytes instead.
 const maxBodyBytes = 64 << 10
 
 // route declares the handler for a method and path pattern.
@@ -67,16 +67,16 @@ type route struct {
 	handler      func(*httpCall) error
 }
 
-// nonClassRoutes returns the routes that are not specific to one data class, such as /batch and /status.
-func (a *API) nonClassRoutes() []route {
+// routesIndependentOfDataClass returns the routes that are not specific to one data class, such as /batch and /status.
+func (a *API) routesIndependentOfDataClass() []route {
 	return []route{
 		{"POST", "/read", kindReadWithBody, (*httpCall).serveBulkRead},
 		{"GET", "/changes", kindChangeFeed, (*httpCall).getChanges},
-		{"GET", "/ticket", kindAlwaysServed, (*httpCall).getFeedTicket},
+		{"GET", "/ticket", kindServedEvenIfNotReady, (*httpCall).getFeedTicket},
 		{"POST", "/batch", kindBatch, (*httpCall).postBatch},
-		{"GET", "/digest", kindAuditRead, withQuery((*httpCall).getDigest)},
+		{"GET", "/digest", kindAuditRead, withParsedQuery((*httpCall).getDigest)},
 		{"GET", "/ledger", kindAuditRead, (*httpCall).getLedger},
-		{"GET", "/conflicts", kindAuditRead, withQuery((*httpCall).getConflicts)},
+		{"GET", "/conflicts", kindAuditRead, withParsedQuery((*httpCall).getConflicts)},
 		{"POST", "/conflicts/{id}/restore", kindWrite, (*httpCall).restoreConflict},
 		{"POST", "/erasures", kindWrite, (*httpCall).startErasure},
 		{"POST", "/erasures/preview", kindReadWithBody, (*httpCall).previewErasure},
@@ -84,28 +84,28 @@ func (a *API) nonClassRoutes() []route {
 		{"GET", "/erasures/{id}", kindRead, (*httpCall).getErasure},
 		{"POST", "/release/{key}", kindWrite, (*httpCall).releaseFrozenStock},
 		{"POST", "/freeze", kindWrite, (*httpCall).freezeEscrowAccount},
-		{"GET", "/log/{region}", kindAlwaysServed, withQuery((*httpCall).getLog)},
-		{"GET", "/snapshot", kindAlwaysServed, withQuery((*httpCall).getSnapshot)},
+		{"GET", "/log/{region}", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getLog)},
+		{"GET", "/snapshot", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getSnapshot)},
 		{"POST", "/reserve", kindPeerRequest, (*httpCall).reserveHandles},
 		{"POST", "/settle", kindPeerRequest, (*httpCall).settleReservation},
 		{"POST", "/give", kindPeerRequest, (*httpCall).transferStock},
-		{"GET", "/status", kindAlwaysServed, (*httpCall).getStatus},
-		{"GET", "/world", kindAlwaysServed, (*httpCall).getWorld},
-		{"GET", "/healthz", kindAlwaysServed, (*httpCall).getHealth},
-		{"GET", "/readyz", kindAlwaysServed, (*httpCall).getReadiness},
-		{"GET", "/metrics", kindAlwaysServed, a.metricsHandler()},
-		{"GET", "/openapi.json", kindAlwaysServed, (*httpCall).getOpenAPIDocument},
+		{"GET", "/status", kindServedEvenIfNotReady, (*httpCall).getStatus},
+		{"GET", "/world", kindServedEvenIfNotReady, (*httpCall).getWorld},
+		{"GET", "/healthz", kindServedEvenIfNotReady, (*httpCall).getHealth},
+		{"GET", "/readyz", kindServedEvenIfNotReady, (*httpCall).getReadiness},
+		{"GET", "/metrics", kindServedEvenIfNotReady, a.metricsHandler()},
+		{"GET", "/openapi.json", kindServedEvenIfNotReady, (*httpCall).getOpenAPIDocument},
 	}
 }
 
 func (a *API) buildRoutes() map[routeKey]*resource {
 	routes := map[routeKey]*resource{}
-	for _, o := range slices.Concat(singleRecordRoutes(), routesForDeletion(), routesForListing(), a.nonClassRoutes()) {
+	for _, o := range slices.Concat(singleRecordRoutes(), routesForDeletion(), routesForListing(), a.routesIndependentOfDataClass()) {
 		s, _ := splitPath(o.path)
 		if routes[s] == nil {
-			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responsesByStatusClass: a.metrics.responseCounters(strings.TrimSuffix(s.firstSegment+"."+s.action, "."))}
+			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responsesByStatusClass: a.metrics.responseCounters(strings.TrimSuffix(s.firstSegment+"."+s.actionSegment, "."))}
 		}
-		routes[s].add(&operation{o.method, o.kind, o.handler, a.metrics.latencyOf(s.firstSegment, o.kind), o.path == "/handle/{name}"})
+		routes[s].add(&operation{o.method, o.kind, o.handler, a.metrics.latencyHistogramFor(s.firstSegment, o.kind), o.path == "/handle/{name}"})
 	}
 	return routes
 }
@@ -214,11 +214,11 @@ func splitPath(path string) (routeKey, string) {
 	if !more {
 		return routeKey{firstSegment: root, segmentCount: 2}, key
 	}
-	return routeKey{firstSegment: root, segmentCount: 3, action: action}, key
+	return routeKey{firstSegment: root, segmentCount: 3, actionSegment: action}, key
 }
 
-// withQuery returns a handler that parses the request's query and passes it to handle.
-func withQuery(handle func(*httpCall, url.Values) error) func(*httpCall) error {
+// withParsedQuery returns a handler that parses the request's query and passes it to handle.
+func withParsedQuery(handle func(*httpCall, url.Values) error) func(*httpCall) error {
 	return func(c *httpCall) error {
 		query, err := c.query()
 		if err != nil {

@@ -82,12 +82,12 @@ func (c *httpCall) readStockQuantity(op region.Op) (n int64, err error) {
 	switch {
 	case op != region.ReleaseFrozenStock:
 	case !isPresentAndNotNull(in[0]):
-		return 0, problemInvalid.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
+		return 0, problemUnprocessable.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
 	case string(in[0]) == "0":
 		return 0, nil
 	}
 	if n, err = parseStockQuantity(in[0]); err != nil && op == region.ReleaseFrozenStock {
-		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
+		return 0, problemUnprocessable.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
 }
@@ -95,8 +95,8 @@ func (c *httpCall) readStockQuantity(op region.Op) (n int64, err error) {
 // parseStockQuantity parses the quantity (the JSON member "by") of a write to a stock.
 func parseStockQuantity(raw []byte) (int64, error) {
 	n, err := parseAmount(raw)
-	if err != nil || n < 1 || n > region.MaxUnitsPerWrite {
-		return 0, problemInvalid.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxUnitsPerWrite))
+	if err != nil || n < 1 || n > region.MaxStockUnitsPerWrite {
+		return 0, problemUnprocessable.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxStockUnitsPerWrite))
 	}
 	return n, nil
 }
@@ -104,7 +104,7 @@ func parseStockQuantity(raw []byte) (int64, error) {
 // releaseFrozenStock puts blocked inventory back on sale. For each key, only one region may do so.
 func (c *httpCall) releaseFrozenStock() error {
 	if by := c.api.StockReleaseRegion(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
-		p := problemWrongReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", by)
+		p := problemWrongStockReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", by)
 		p.ownerRegion = by
 		return p
 	}
@@ -135,7 +135,7 @@ func (c *httpCall) transferStock() error {
 			return nil, err
 		}
 		if q.RecipientAccount.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.RecipientAccount.Region {
-			return nil, problemInvalid.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
+			return nil, problemUnprocessable.withDetail("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Escrow.GrantTransfer(c.ctx, q, c.api.Writer.Do)
 	})
@@ -144,7 +144,7 @@ func (c *httpCall) transferStock() error {
 // problemForStockError maps the errors about insufficient stock to error responses. It returns nil for other errors.
 func problemForStockError(err error) *problem {
 	if errors.Is(err, region.ErrTooFewFrozenUnits) {
-		return problemInvalid.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
+		return problemUnprocessable.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
 	s, ok := errors.AsType[*region.ShortageError](err)
 	if !ok {

@@ -21,23 +21,23 @@ func (c *httpCall) getText() error {
 	}
 	c.beginJSONResponse("key", "text")
 	c.responseBody = appendJSONString(c.responseBody, value)
-	c.responseBody = append(c.appendExactVersion(c.responseBody), '}')
+	c.responseBody = append(c.appendUnshortenedVector(c.responseBody), '}')
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
 
-// appendExactVersion is like appendVersion, but never shortens the vector. A text edit must name the exact version that
+// appendUnshortenedVector is like appendVersionVector, but never shortens the vector. A text edit must name the exact version that
 // the client saw.
-func (c *httpCall) appendExactVersion(b []byte) []byte {
-	return append(append(append(b, `,"version_vector":"`...), c.version.vector.String()...), '"')
+func (c *httpCall) appendUnshortenedVector(b []byte) []byte {
+	return append(append(append(b, `,"version_vector":"`...), c.responseVector.vector.String()...), '"')
 }
 
-// appendVersionForClass appends the member "version_vector": exact for texts, and possibly shortened for other classes.
-func (c *httpCall) appendVersionForClass(b []byte, class region.Class) []byte {
+// appendVersionVectorForClass appends the member "version_vector": exact for texts, and possibly shortened for other classes.
+func (c *httpCall) appendVersionVectorForClass(b []byte, class region.Class) []byte {
 	if class == region.Text {
-		return c.appendExactVersion(b)
+		return c.appendUnshortenedVector(b)
 	}
-	return c.appendVersion(b)
+	return c.appendVersionVector(b)
 }
 
 // readText returns the text under c.key, and reports its exact version vector in the response.
@@ -46,8 +46,8 @@ func (c *httpCall) readText() (string, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
 		// The text may include edits that are newer than the response's version vector. If so, report the text's
 		// vector.
-		if err == nil && !c.version.vector.Covers(at) {
-			c.setVersion(at)
+		if err == nil && !c.responseVector.vector.Covers(at) {
+			c.setResponseVector(at)
 		}
 		return value, value != "", err
 	})
@@ -63,15 +63,15 @@ func (c *httpCall) spliceText() (err error) {
 
 // commitTextAppend commits an edit that appends chars, a JSON string, to the text.
 func (c *httpCall) commitTextAppend(chars []byte) error {
-	if len(chars) > region.MaxEditBytes {
+	if len(chars) > region.MaxTextEditBytes {
 		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
 	return c.editText(nil, nil, chars, nil)
 }
 
 // editText commits an edit and sends the response. The arguments are JSON values, or nil if absent; see parseSplice.
-func (c *httpCall) editText(at, remove, insert, seen []byte) error {
-	w, err := parseSplice(at, remove, insert, seen)
+func (c *httpCall) editText(at, deleteCount, insert, baseVersion []byte) error {
+	w, err := parseSplice(at, deleteCount, insert, baseVersion)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (c *httpCall) editText(at, remove, insert, seen []byte) error {
 // outdatedEditProblem returns the error response for an edit whose base version was garbage-collected. The response
 // includes the current text, so that the client can redo the edit.
 func (c *httpCall) outdatedEditProblem() error {
-	c.setVersion(c.api.Positions.Vector())
+	c.setResponseVector(c.api.Positions.Vector())
 	value, err := c.readText()
 	if err != nil {
 		return err
@@ -104,24 +104,24 @@ func (c *httpCall) outdatedEditProblem() error {
 }
 
 // parseSplice builds a text edit from the raw JSON members of a request.
-func parseSplice(at, remove, insert, seen []byte) (w region.Write, err error) {
+func parseSplice(at, deleteCount, insert, baseVersion []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
 	if w.Text.Offset, err = parseCharCount("at", at, region.EndOfText); err != nil {
 		return w, err
 	}
-	if w.Text.RemoveCount, err = parseCharCount("delete", remove, 0); err != nil {
+	if w.Text.RemoveCount, err = parseCharCount("delete", deleteCount, 0); err != nil {
 		return w, err
 	}
 	if insert != nil {
 		chars, err := jsontext.AppendUnquote(nil, insert)
 		if w.Value = string(chars); err != nil || strings.ContainsRune(w.Value, 0) {
-			return w, problemInvalid.withDetail(`Send "insert" as a string without the character U+0000.`)
+			return w, problemUnprocessable.withDetail(`Send "insert" as a string without the character U+0000.`)
 		}
 	}
-	if seen != nil {
-		vector, _ := jsontext.AppendUnquote(nil, seen)
+	if baseVersion != nil {
+		vector, _ := jsontext.AppendUnquote(nil, baseVersion)
 		if w.BaseVersion, err = crdt.ParseVector(string(vector)); err != nil {
-			return w, problemInvalid.withDetail(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
+			return w, problemUnprocessable.withDetail(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
 		}
 	}
 	return w, nil
@@ -134,7 +134,7 @@ func parseCharCount(name string, raw []byte, fallback int) (int, error) {
 	}
 	n, ok := parseInteger(raw)
 	if !ok || n < 0 || n > math.MaxInt32 {
-		return 0, problemInvalid.withDetail(`Send %q as a number of characters (code points), 0 or more.`, name)
+		return 0, problemUnprocessable.withDetail(`Send %q as a number of characters (code points), 0 or more.`, name)
 	}
 	return int(n), nil
 }
@@ -146,7 +146,7 @@ func problemForEditError(err error) *problem {
 	case errors.As(err, &later):
 		return problemNotYetWritable.withDetail("Nothing was written: %s. Try again later, or another region.", later.Reason)
 	case errors.Is(err, text.ErrPlace):
-		return problemInvalid.withDetail("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
+		return problemUnprocessable.withDetail("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
 	case errors.Is(err, text.ErrSeen):
 		return problemOutdatedEdit.withDetail("Nothing was written: read the text again, and redo the edit on that version.")
 	case errors.Is(err, region.ErrEditTooLarge):

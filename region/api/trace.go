@@ -26,8 +26,8 @@ func (c *httpCall) endTrace() {
 		return
 	}
 	var problem slog.Attr
-	if c.problemName != "" {
-		problem = slog.String("problem", c.problemName)
+	if c.problemTypeName != "" {
+		problem = slog.String("problem", c.problemTypeName)
 	}
 	c.trace.LogResponse(c.req.Response.StatusCode(), problem)
 }

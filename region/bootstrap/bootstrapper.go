@@ -30,12 +30,12 @@ type Bootstrapper struct {
 	metrics      *metrics
 	loggedErrors map[string]string // last error logged for each donor; accessed only by Run
 
-	mu                    sync.Mutex
-	whySnapshotNeeded     string          // why a snapshot is needed; "" if none is
-	currentAttempt        *installAttempt // the installation in progress, or nil
-	readInEarlierAttempts downloadTotals  // rows and bytes read in earlier attempts
-	lastError             string          // error message of the last attempt; "" if it succeeded
-	lastResult            *region.BootstrapResult
+	mu                          sync.Mutex
+	whySnapshotNeeded           string          // why a snapshot is needed; "" if none is
+	currentAttempt              *installAttempt // the installation in progress, or nil
+	downloadedInEarlierAttempts downloadTotals  // rows and bytes read in earlier attempts
+	lastError                   string          // error message of the last attempt; "" if it succeeded
+	lastResult                  *region.BootstrapResult
 }
 
 // New returns a Bootstrapper. Call Run to start it.

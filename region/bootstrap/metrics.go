@@ -12,9 +12,9 @@ func newMetrics(reg prometheus.Registerer, s *Bootstrapper) *metrics {
 	joins := metric.CounterVec(reg, "pangea_seed_joins_total",
 		"Attempts to install a peer's snapshot, by how they ended: joined or failed.", "result")
 	metric.CounterFunc(reg, "pangea_seed_rows_total", "Rows read from peers' snapshots, including failed attempts.",
-		s.withLock(func() float64 { return float64(s.totalRead().rows) }))
+		s.withLock(func() float64 { return float64(s.totalDownloaded().rows) }))
 	metric.CounterFunc(reg, "pangea_seed_bytes_total", "Bytes read from peers' snapshots, including failed attempts.",
-		s.withLock(func() float64 { return float64(s.totalRead().bytes) }))
+		s.withLock(func() float64 { return float64(s.totalDownloaded().bytes) }))
 	metric.GaugeFunc(reg, "pangea_seed_needed", "1 while the region needs a peer's snapshot; unless it served before, it does not serve.",
 		s.withLock(func() float64 { return metric.Bool(s.whySnapshotNeeded != "") }))
 	metric.GaugeFunc(reg, "pangea_seed_active", "1 while a peer's snapshot is being installed.",

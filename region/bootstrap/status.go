@@ -66,7 +66,7 @@ func (s *Bootstrapper) finishAttempt(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	joined := s.currentAttempt
-	s.readInEarlierAttempts, s.currentAttempt = s.totalRead(), nil
+	s.downloadedInEarlierAttempts, s.currentAttempt = s.totalDownloaded(), nil
 	if err != nil {
 		s.lastError = err.Error()
 		s.metrics.failedAttempts.Inc()
@@ -82,14 +82,14 @@ func (s *Bootstrapper) finishAttempt(err error) {
 // downloadTotals counts the rows and bytes read from snapshots.
 type downloadTotals struct{ rows, bytes int64 }
 
-// totalRead returns the rows and bytes of snapshots read since the process started, including the current download. The
+// totalDownloaded returns the rows and bytes of snapshots read since the process started, including the current download. The
 // caller must hold mu.
-func (s *Bootstrapper) totalRead() downloadTotals {
+func (s *Bootstrapper) totalDownloaded() downloadTotals {
 	if s.currentAttempt == nil {
-		return s.readInEarlierAttempts
+		return s.downloadedInEarlierAttempts
 	}
 	rows, bytes := s.currentAttempt.snapshot.Progress()
-	return downloadTotals{s.readInEarlierAttempts.rows + rows, s.readInEarlierAttempts.bytes + bytes}
+	return downloadTotals{s.downloadedInEarlierAttempts.rows + rows, s.downloadedInEarlierAttempts.bytes + bytes}
 }
 
 // Status returns the state of bootstrapping for /status. It is nil if no snapshot is needed and this process has

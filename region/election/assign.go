@@ -19,13 +19,13 @@ func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assign
 	a := latest.Assignment
 	switch {
 	case !a.HasLeaders():
-		if len(v.World.Voters()) >= minVoters && v.allVoteWithSameTopology() && c.allEligible(v) {
+		if len(v.World.Voters()) >= minVoters && v.allVotersActiveWithSameTopology() && c.allRegionsEligibleToLead(v) {
 			return c.assignmentFromTopology(v, a)
 		}
 		return nil
 	// An operator has force-removed regions. This case comes first, because an unfinished membership change may be
 	// waiting for those regions forever.
-	case v.topologyGenerationRaised(a) && v.allVoteWithSameTopology():
+	case v.topologyGenerationRaised(a) && v.allVotersActiveWithSameTopology():
 		return c.assignmentFromTopology(v, a)
 	case a.Reconfiguring():
 		if c.reconfigurationComplete(v, latest) {
@@ -33,7 +33,7 @@ func (c *Election) desiredAssignment(v *view, latest region.Vote) *region.Assign
 			next.PreviousMembers, next.NeedsUnanimity, next.JoiningReplica = nil, false, ""
 			return next
 		}
-	case a.WorldDigest != v.World.Digest && v.allVoteWithSameTopology() && v.allHaveHandleWrites(a):
+	case a.WorldDigest != v.World.Digest && v.allVotersActiveWithSameTopology() && v.allMembersHaveAllClaims(a):
 		return c.assignmentFromTopology(v, a)
 	}
 	return c.reassignLeaders(v, a)
@@ -52,7 +52,7 @@ func (c *Election) shouldPropose(v *view, latest region.Vote) bool {
 	c.ballotNeededSince = cmp.Or(c.ballotNeededSince, time.Now())
 	before := 0
 	for _, name := range v.World.Regions {
-		if name < v.self && c.isEligible(name) {
+		if name < v.self && c.isEligibleToLead(name) {
 			before++
 		}
 	}
@@ -110,11 +110,11 @@ func (c *Election) reconfigurationComplete(v *view, latest region.Vote) bool {
 	if !v.isQuorum(a, accepted) || !accepted.containsAll(a.RequiredReplicas) {
 		return false
 	}
-	if c.barrier == nil || c.barrier.ballot != latest.Accepted {
-		c.barrier = &reconfigurationBarrier{latest.Accepted, v.entriesStoredByAny(accepted)}
+	if c.reconfigurationBarrier == nil || c.reconfigurationBarrier.ballot != latest.Accepted {
+		c.reconfigurationBarrier = &reconfigurationBarrier{latest.Accepted, v.entriesStoredByAny(accepted)}
 	}
 	informed := func(name string) bool {
-		return name == region.Witness || v.entriesStoredBy(name).Covers(c.barrier.entriesToReplicate)
+		return name == region.Witness || v.entriesStoredBy(name).Covers(c.reconfigurationBarrier.entriesToReplicate)
 	}
 	done := a.HasDurabilityQuorum(informed)
 	if a.NeedsUnanimity {
@@ -162,7 +162,7 @@ func (c *Election) reassignLeaders(v *view, a *region.Assignment) *region.Assign
 			// the switch yet, and may still grant handles.
 			continue
 		}
-		if c.isEligible(to) && (to != leader.Region || v.processIDOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
+		if c.isEligibleToLead(to) && (to != leader.Region || v.processIDOf(to) != leader.ProcessID || c.hasResigned(v, home, leader) || c.sawLaterTerm(home, leader)) {
 			next.LeadersByHome[home] = region.Leader{Region: to, ProcessID: v.processIDOf(to), Term: next.Version}
 		}
 	}
@@ -187,12 +187,12 @@ func (c *Election) chooseNextLeader(v *view, a *region.Assignment, home, leader 
 	switch {
 	case !since.IsZero() && time.Since(since) >= failbackAfter && a.CanLead(home):
 		return home
-	case a.CanLead(leader) && (c.isEligible(leader) || !v.reachable(leader) && !v.quorumLostContact(a, leader)):
+	case a.CanLead(leader) && (c.isEligibleToLead(leader) || !v.reachable(leader) && !v.quorumLostContactWith(a, leader)):
 		return leader
 	}
 	at := max(0, slices.Index(a.Members, home))
 	for _, name := range slices.Concat(a.Members[at:], a.Members[:at]) {
-		if c.isEligible(name) && a.CanLead(name) {
+		if c.isEligibleToLead(name) && a.CanLead(name) {
 			return name
 		}
 	}
@@ -246,14 +246,14 @@ func (c *Election) setEligible(name string, eligible bool) {
 	}
 }
 
-func (c *Election) isEligible(name string) bool { return !c.eligibleSince[name].IsZero() }
+func (c *Election) isEligibleToLead(name string) bool { return !c.eligibleSince[name].IsZero() }
 
 // successorAvailable reports whether another member is eligible to lead in place of this region.
 func (c *Election) successorAvailable(v *view) bool {
 	a := v.vote.Assignment
-	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isEligible(name) })
+	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isEligibleToLead(name) })
 }
 
-func (c *Election) allEligible(v *view) bool {
-	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !c.isEligible(name) })
+func (c *Election) allRegionsEligibleToLead(v *view) bool {
+	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !c.isEligibleToLead(name) })
 }

@@ -37,39 +37,39 @@ type Election struct {
 	startedAt time.Time
 
 	// The following block of fields is accessed only by Run's goroutine.
-	voteRevision       int64                   // revision of the stored vote; 0 if the vote must be read from the store again
-	nextVoteSaveAt     time.Time               // earliest time for another attempt after a failed save
-	voteLost           bool                    // the database has no vote, or an outdated one
-	dbRollbacksHandled uint64                  // number of database rollbacks after which the Paxos vote has been discarded
-	ballot             region.Ballot           // ballot that this process is running as a proposer; zero if there is none
-	proposal           *region.Proposal        // value that this process proposes in its current ballot; nil until a quorum has promised
-	nextBallotAt       time.Time               // earliest time at which this process may start another ballot
-	voteRecoveryTarget crdt.Vector             // log positions to store before voting again after the vote was lost; nil until known
-	voteRecoveryPeers  regionSet               // the peers to catch up with after the vote was lost
-	barrier            *reconfigurationBarrier // entries that must be replicated before the current membership change is complete
-	eligibleSince      map[string]time.Time    // for each eligible region, the time at which it became eligible
-	lastInTopologyAt   map[string]time.Time    // for each peer, an upper bound on the last time at which topology.yaml listed it
-	removedPeers       regionSet               // peers that topology.yaml no longer lists
-	ballotNeededSince  time.Time               // when this region first saw the need for a new ballot; zero if it sees none
-	lastEligibleAt     time.Time               // last time at which this region satisfied the conditions for leading
-	ineligibleToLead   bool                    // whether this region has been unfit to lead for at least eligibilityGrace
+	voteRevision           int64                   // revision of the stored vote; 0 if the vote must be read from the store again
+	nextVoteSaveAt         time.Time               // earliest time for another attempt after a failed save
+	voteLost               bool                    // the database has no vote, or an outdated one
+	dbRollbacksHandled     uint64                  // number of database rollbacks after which the Paxos vote has been discarded
+	ballot                 region.Ballot           // ballot that this process is running as a proposer; zero if there is none
+	proposal               *region.Proposal        // value that this process proposes in its current ballot; nil until a quorum has promised
+	nextBallotAt           time.Time               // earliest time at which this process may start another ballot
+	voteRecoveryTarget     crdt.Vector             // log positions to store before voting again after the vote was lost; nil until known
+	voteRecoveryPeers      regionSet               // the peers to catch up with after the vote was lost
+	reconfigurationBarrier *reconfigurationBarrier // entries that must be replicated before the current membership change is complete
+	eligibleSince          map[string]time.Time    // for each eligible region, the time at which it became eligible
+	lastInTopologyAt       map[string]time.Time    // for each peer, an upper bound on the last time at which topology.yaml listed it
+	removedPeers           regionSet               // peers that topology.yaml no longer lists
+	ballotNeededSince      time.Time               // when this region first saw the need for a new ballot; zero if it sees none
+	lastEligibleAt         time.Time               // last time at which this region satisfied the conditions for leading
+	ineligibleToLead       bool                    // whether this region has been unfit to lead for at least eligibilityGrace
 
 	durability atomic.Pointer[durabilityRule]
 
-	mu                sync.Mutex
-	vote              region.Vote
-	mayVote           bool   // the vote is loaded or recovered, so the region may act as an acceptor
-	assignmentChosen  bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
-	unavailableReason string // why this region cannot serve claims of handles (unique names) now; "" if it can
-	canElectLeader    bool   // enough voters are reachable to elect a leader; true before the first step
-	hasSuccessor      bool   // another member is eligible to lead in place of this region
-	resignRequested   bool
-	terms             map[string]*term  // this process's latest leadership term for each region's share of the handles
-	endedTerms        map[string]uint64 // the latest term from which this process has resigned, for each region's share of the handles
-	observedTerms     map[string]uint64 // terms above the leader's own that were found in stored handles, by the handles' home region
-	leaseProbes       []leaseProbe
-	changed           chan struct{} // closed and replaced on each change, to wake waiting goroutines
-	wake              chan struct{} // signals Run to take a step now
+	mu                    sync.Mutex
+	vote                  region.Vote
+	mayVote               bool   // the vote is loaded or recovered, so the region may act as an acceptor
+	assignmentChosen      bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
+	unavailableReason     string // why this region cannot serve claims of handles (unique names) now; "" if it can
+	canElectLeader        bool   // enough voters are reachable to elect a leader; true before the first step
+	hasSuccessor          bool   // another member is eligible to lead in place of this region
+	resignRequested       bool
+	terms                 map[string]*term  // this process's latest leadership term for each region's share of the handles
+	endedTerms            map[string]uint64 // the latest term from which this process has resigned, for each region's share of the handles
+	highestTermSeenByHome map[string]uint64 // terms above the leader's own that were found in stored handles, by the handles' home region
+	leaseProbes           []leaseProbe
+	changed               chan struct{} // closed and replaced on each change, to wake waiting goroutines
+	wake                  chan struct{} // signals Run to take a step now
 }
 
 // New returns an election that is not running.
@@ -78,7 +78,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 	c := &Election{
 		cfg: cfg, store: s, tracker: t, startedAt: time.Now(),
 		eligibleSince: map[string]time.Time{}, lastInTopologyAt: map[string]time.Time{}, removedPeers: regionSet{}, terms: map[string]*term{}, endedTerms: map[string]uint64{},
-		observedTerms: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElectLeader: true,
+		highestTermSeenByHome: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), canElectLeader: true,
 	}
 	c.durability.Store(&durabilityRule{})
 	return c

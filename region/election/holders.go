@@ -35,7 +35,7 @@ func (c *Election) setDurabilityRule(a *region.Assignment, chosen bool) {
 // handle claim. It removes ineligible regions, or else adds one eligible region, which must then catch up. It always
 // keeps a region that has all claims.
 func (c *Election) updateRequiredReplicas(v *view, next *region.Assignment) {
-	reached := slices.DeleteFunc(slices.Clone(next.RequiredReplicas), func(name string) bool { return !c.isEligible(name) })
+	reached := slices.DeleteFunc(slices.Clone(next.RequiredReplicas), func(name string) bool { return !c.isEligibleToLead(name) })
 	switch {
 	case len(next.RequiredReplicas) == 0 || next.NeedsUnanimity:
 	case !slices.ContainsFunc(reached, next.CanLead): // no eligible region has all handle claims, so the set of replicas must not change
@@ -46,7 +46,7 @@ func (c *Election) updateRequiredReplicas(v *view, next *region.Assignment) {
 		}
 	case next.JoiningReplica == "":
 		for _, name := range v.World.Regions {
-			if slices.Contains(next.Members, name) && !slices.Contains(next.RequiredReplicas, name) && c.isEligible(name) {
+			if slices.Contains(next.Members, name) && !slices.Contains(next.RequiredReplicas, name) && c.isEligibleToLead(name) {
 				next.RequiredReplicas, next.JoiningReplica = slices.Sorted(slices.Values(append(reached, name))), name
 				return
 			}
@@ -54,9 +54,9 @@ func (c *Election) updateRequiredReplicas(v *view, next *region.Assignment) {
 	}
 }
 
-// allHaveHandleWrites reports whether all members of the assignment a have every claim and release of a handle. Members
+// allMembersHaveAllClaims reports whether all members of the assignment a have every claim and release of a handle. Members
 // that topology.yaml no longer lists are ignored.
-func (v *view) allHaveHandleWrites(a *region.Assignment) bool {
+func (v *view) allMembersHaveAllClaims(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
@@ -64,7 +64,7 @@ func (v *view) allHaveHandleWrites(a *region.Assignment) bool {
 // Claims might then block forever, so the leaders resign to let an election drop that peer.
 func (c *Election) requiredReplicaUnavailable(v *view) bool {
 	a := v.vote.Assignment
-	return !a.NeedsUnanimity && slices.ContainsFunc(a.RequiredReplicas, func(name string) bool { return name != v.self && !c.isEligible(name) })
+	return !a.NeedsUnanimity && slices.ContainsFunc(a.RequiredReplicas, func(name string) bool { return name != v.self && !c.isEligibleToLead(name) })
 }
 
 // WaitDurable waits until a quorum stores the log entry at position p. If one voter is a witness, which stores no data,

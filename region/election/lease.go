@@ -41,12 +41,12 @@ func (c *Election) Leader(name string) string {
 }
 
 // WaitLeaderChange waits until oldLeader no longer leads the named handle, or until ctx ends.
-func (c *Election) WaitLeaderChange(ctx context.Context, name, from string) {
+func (c *Election) WaitLeaderChange(ctx context.Context, name, oldLeader string) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
 		c.mu.Unlock()
-		if a.Leader(homeRegionOfHandle(a, name)).Region != from {
+		if a.Leader(homeRegionOfHandle(a, name)).Region != oldLeader {
 			return
 		}
 		select {

@@ -12,7 +12,7 @@ import (
 // Resign hands this region's roles, as a leader for handles and as a required replica of them, to other regions. It
 // returns when the region has neither role, when no successor is available, or when ctx ends.
 func (c *Election) Resign(ctx context.Context) {
-	c.resignUntil(ctx, func() bool {
+	c.resignAndWaitUntil(ctx, func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return !c.isLeaderOrRequiredReplica() || !c.hasSuccessor
@@ -25,17 +25,17 @@ const leaveTimeout = 30 * time.Second
 // Leave resigns this region's leadership permanently, and waits until the remaining voters have a quorum without it. It
 // does not wait if too few voters remain for a quorum. Nor does it wait if an operator has forced the removal, which
 // needs no quorum of the old members.
-func (c *Election) Leave(ctx context.Context, world region.World) {
+func (c *Election) Leave(ctx context.Context, newMembership region.World) {
 	begun := time.Now()
 	lastPossible := begun // last time at which a quorum still seemed possible
-	c.resignUntil(ctx, func() bool {
+	c.resignAndWaitUntil(ctx, func() bool {
 		c.mu.Lock()
 		voting, vote, needed := c.mayVote, c.vote, c.isLeaderOrRequiredReplica()
 		c.mu.Unlock()
 		v := &view{vote: vote}
 		c.refreshView(v)
 		waited := time.Since(begun)
-		if !v.quorumNeedsRemovedPeer(world, voting) {
+		if !v.quorumNeedsRemovedPeer(newMembership, voting) {
 			lastPossible = time.Now()
 		} else if time.Since(lastPossible) >= leaveTimeout {
 			return true
@@ -47,37 +47,37 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 			return err == nil && revision == 0
 		}
 		a := vote.Assignment
-		if !a.HasLeaders() || world.Generation > a.TopologyGeneration || v.lacksMajority() {
+		if !a.HasLeaders() || newMembership.Generation > a.TopologyGeneration || v.tooFewVotersForQuorum() {
 			return true
 		}
 		// Stay if an earlier change of topology.yaml may still need this region's vote. The peers can take 2 s to
 		// report that they have loaded that change.
-		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allHaveHandleWrites(a))
-		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, world)
+		pending := a.WorldDigest != v.World.Digest && (waited < position.ReportTimeout || waited < leaveTimeout && v.allHaveSameTopology() && v.allMembersHaveAllClaims(a))
+		return !needed && !pending && !a.Reconfiguring() && v.canLeaveQuorum(a, newMembership)
 	})
 }
 
 // quorumNeedsRemovedPeer reports whether the election is blocked by a peer that is being removed and no longer votes.
 // If voteLoaded is false, any such peer blocks it, because recovering a lost vote may need every peer.
-func (v *view) quorumNeedsRemovedPeer(world region.World, voting bool) bool {
+func (v *view) quorumNeedsRemovedPeer(newMembership region.World, voteLoaded bool) bool {
 	gone := func(name string) bool {
-		return name != v.self && !isVoterIn(world, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
+		return name != v.self && !isVoterIn(newMembership, name) && (!v.reachable(name) || v.Peers[name].Vote == nil)
 	}
-	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !voting {
+	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !voteLoaded {
 		return someGone
 	}
 	lostVote := func(name string) bool { return name != v.self && v.reachable(name) && v.Peers[name].Vote == nil }
 	a := v.vote.Assignment
-	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !lostVote(name) })
+	return a.HasLeaders() && !a.HasEnoughAcceptances(func(name string) bool { return !gone(name) && !lostVote(name) })
 }
 
 func isVoterIn(world region.World, name string) bool {
 	return slices.Contains(world.Regions, name) || name == region.Witness && world.HasWitness
 }
 
-// lacksMajority reports whether topology.yaml lists too few voters to form a quorum of the accepted assignment, or of a
+// tooFewVotersForQuorum reports whether topology.yaml lists too few voters to form a quorum of the accepted assignment, or of a
 // later assignment that a peer has accepted.
-func (v *view) lacksMajority() bool {
+func (v *view) tooFewVotersForQuorum() bool {
 	lacks := func(a *region.Assignment) bool {
 		return a.HasLeaders() && !a.HasQuorum(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
 	}
@@ -88,12 +88,12 @@ func (v *view) lacksMajority() bool {
 
 // canLeaveQuorum reports whether this region may stop voting. It may if a reachable majority of the members remains in
 // newMembership. It also may if too few remain for any majority, because waiting would not help.
-func (v *view) canLeaveQuorum(a *region.Assignment, world region.World) bool {
-	remains := func(name string) bool { return isVoterIn(world, name) }
+func (v *view) canLeaveQuorum(a *region.Assignment, newMembership region.World) bool {
+	remains := func(name string) bool { return isVoterIn(newMembership, name) }
 	return !a.HasQuorum(remains) || a.HasQuorum(func(name string) bool { return remains(name) && v.reachable(name) })
 }
 
-func (c *Election) resignUntil(ctx context.Context, done func() bool) {
+func (c *Election) resignAndWaitUntil(ctx context.Context, done func() bool) {
 	c.updateAndNotify(func() { c.resignRequested = true })
 	c.triggerStep()
 	for ctx.Err() == nil {

@@ -20,7 +20,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	if c.mayVote && c.voteRevision > 0 {
 		return true
 	}
-	if !v.HasAllOwnHandleWrites || !v.acknowledgedByPeer() || time.Now().Before(c.nextVoteSaveAt) {
+	if !v.HasAllOwnHandleWrites || !v.processAcknowledgedByAnyPeer() || time.Now().Before(c.nextVoteSaveAt) {
 		return false
 	}
 	vote, revision, err := c.store.LoadVote(ctx)
@@ -58,9 +58,9 @@ func (c *Election) discardVote() {
 	})
 }
 
-// acknowledgedByPeer reports whether at least one peer has confirmed receiving a status report from this process, or
+// processAcknowledgedByAnyPeer reports whether at least one peer has confirmed receiving a status report from this process, or
 // there are no peers.
-func (v *view) acknowledgedByPeer() bool {
+func (v *view) processAcknowledgedByAnyPeer() bool {
 	return len(v.Peers) == 0 || v.anyPeer(func(p position.VoterReport) bool { return p.AcknowledgesThisProcess })
 }
 

@@ -28,7 +28,7 @@ func (c *Election) diagnoseAvailability(v *view) (why string, canElect bool) {
 		return fmt.Sprintf("too few of the regions %s are reachable", strings.Join(a.Members, ", ")), false
 	}
 	for home, leader := range a.LeadersByHome {
-		if leader.Region == v.self && !c.termIsOpen(home, leader) {
+		if leader.Region == v.self && !c.isServingTerm(home, leader) {
 			return "decisions of the last owner may be missing here", true
 		}
 	}
@@ -42,7 +42,7 @@ func (v *view) noPeerTimedOut() bool {
 }
 
 // isServingTerm reports whether this process has caught up for the given leadership term, and has not ended it.
-func (c *Election) termIsOpen(home string, leader region.Leader) bool {
+func (c *Election) isServingTerm(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.terms[home]

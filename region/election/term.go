@@ -112,18 +112,18 @@ func (c *Election) stepLeader(v *view) {
 		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
 		// number to another leader.
 		if a := v.vote.Assignment; c.assignmentChosen && (!a.NeedsUnanimity || followers.containsAll(a.Members)) {
-			c.tryOpenTerm(v, home, leader, followers)
+			c.startServingTermIfCaughtUp(v, home, leader, followers)
 		}
 		c.renewLease(v, home, leader, followers)
 	}
 }
 
-// tryOpenTerm lets a new leader start serving once it has applied every log entry that its followers stored. The
+// startServingTermIfCaughtUp lets a new leader start serving once it has applied every log entry that its followers stored. The
 // followers are a quorum, so those entries include every handle claim and release acknowledged in earlier terms.
 //
 // The target is fixed when it is first computed, so that new writes cannot postpone the term. It is recomputed if a
 // follower drops out, because that follower may have the only copy of an entry, and the remaining quorum suffices.
-func (c *Election) tryOpenTerm(v *view, home string, leader region.Leader, followers regionSet) {
+func (c *Election) startServingTermIfCaughtUp(v *view, home string, leader region.Leader, followers regionSet) {
 	c.mu.Lock()
 	t := c.getOrCreateTerm(home, leader)
 	c.mu.Unlock()
@@ -168,7 +168,7 @@ func (c *Election) renewLease(v *view, home string, leader region.Leader, follow
 func (c *Election) publishState(v *view, includeVote bool) {
 	c.mu.Lock()
 	vote := c.vote
-	s := position.ElectionState{NoStoredVote: c.voteLost, Proposal: c.proposal, EligibleToLead: c.isEligible(v.self), ResignedTerms: maps.Clone(c.endedTerms)}
+	s := position.ElectionState{NoStoredVote: c.voteLost, Proposal: c.proposal, EligibleToLead: c.isEligibleToLead(v.self), ResignedTerms: maps.Clone(c.endedTerms)}
 	c.mu.Unlock()
 	if includeVote {
 		s.Vote = &vote

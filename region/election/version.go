@@ -7,7 +7,7 @@ import "github.com/pangea-db/pangea/region"
 // every write as stale (I10).
 func (s *LeaseGuard) ReportLaterTerm(term uint64) {
 	c := s.election
-	c.updateAndNotify(func() { c.observedTerms[s.homeRegion] = max(c.observedTerms[s.homeRegion], term) })
+	c.updateAndNotify(func() { c.highestTermSeenByHome[s.homeRegion] = max(c.highestTermSeenByHome[s.homeRegion], term) })
 	c.triggerStep()
 }
 
@@ -15,7 +15,7 @@ func (s *LeaseGuard) ReportLaterTerm(term uint64) {
 func (c *Election) sawLaterTerm(home string, leader region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.observedTerms[home] > leader.Term
+	return c.highestTermSeenByHome[home] > leader.Term
 }
 
 // nextAssignmentVersion returns the version for the next leader assignment. The version becomes the new leaders' term,
@@ -36,6 +36,6 @@ func (c *Election) nextAssignmentVersion(v *view, a *region.Assignment) uint64 {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	include(c.endedTerms)
-	include(c.observedTerms)
+	include(c.highestTermSeenByHome)
 	return last + 1
 }

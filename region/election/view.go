@@ -81,9 +81,9 @@ func (v *view) reachable(name string) bool {
 	return name == v.self || known && p.Instance != "" && p.SinceReport < position.FailoverTimeout
 }
 
-// allVoteWithSameTopology reports whether every voter in topology.yaml is reachable, reports a vote, and has the same
+// allVotersActiveWithSameTopology reports whether every voter in topology.yaml is reachable, reports a vote, and has the same
 // file.
-func (v *view) allVoteWithSameTopology() bool {
+func (v *view) allVotersActiveWithSameTopology() bool {
 	return v.allHaveSameTopology() && !slices.ContainsFunc(v.World.Voters(), func(name string) bool { return name != v.self && v.Peers[name].Vote == nil })
 }
 
@@ -96,14 +96,14 @@ func (v *view) allHaveSameTopology() bool {
 
 // quorumLostContactWith reports whether a quorum has had no report from the named region for followerTimeout. This
 // distinguishes a failed region from a single broken link.
-func (v *view) quorumLostContact(a *region.Assignment, lost string) bool {
-	return a.IsChosen(func(name string) bool {
+func (v *view) quorumLostContactWith(a *region.Assignment, regionName string) bool {
+	return a.HasEnoughAcceptances(func(name string) bool {
 		if name == v.self {
 			return true
 		}
 		p := v.Peers[name]
-		echo, ever := p.Echoes[lost]
-		return name != lost && v.reachable(name) && (!ever || p.SentAt.Sub(echo.ReceivedAt) >= followerTimeout)
+		echo, ever := p.Echoes[regionName]
+		return name != regionName && v.reachable(name) && (!ever || p.SentAt.Sub(echo.ReceivedAt) >= followerTimeout)
 	})
 }
 

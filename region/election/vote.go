@@ -14,7 +14,7 @@ import (
 func (c *Election) stepAcceptor(v *view) region.Vote {
 	next := v.vote
 	for _, p := range c.knownProposals(v) {
-		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.tryEndReplacedTerms(v, next.Assignment, p.Assignment) {
+		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.tryEndTermsOfReplacedLeaders(v, next.Assignment, p.Assignment) {
 			next = region.Vote{Promised: p.Ballot, Accepted: p.Ballot, Assignment: p.Assignment}
 		}
 	}
@@ -46,7 +46,7 @@ func (c *Election) knownProposals(v *view) (all []region.Proposal) {
 
 // tryEndTermsOfReplacedLeaders reports whether all leaders that the next assignment replaces have lost their leases.
 // Only then may this region accept that assignment. If this region is one of those leaders, it begins to resign.
-func (c *Election) tryEndReplacedTerms(v *view, a, next *region.Assignment) bool {
+func (c *Election) tryEndTermsOfReplacedLeaders(v *view, a, next *region.Assignment) bool {
 	all := true
 	for home, leader := range leadersOf(a) {
 		switch {
@@ -131,7 +131,7 @@ func (v *view) isQuorum(a *region.Assignment, voters regionSet) bool {
 	if !a.HasLeaders() || v.topologyGenerationRaised(a) {
 		a = &region.Assignment{Members: v.World.Voters(), NeedsUnanimity: true}
 	}
-	return a.IsChosen(func(name string) bool {
+	return a.HasEnoughAcceptances(func(name string) bool {
 		return voters[name] || a.NeedsUnanimity && !slices.Contains(v.World.Voters(), name)
 	})
 }

@@ -74,14 +74,14 @@ func (r *ageOutStageJob) refreshPlannerStatistics(ctx context.Context) (done boo
 
 // retainedData describes the oldest log entries, tombstones and idempotency keys that the region still stores.
 type retainedData struct {
-	store.ErasureResidue
+	store.OldestUnerasableRows
 	firstRetainedEntries, tombstonesCollectedUpTo crdt.Vector
 }
 
 func (e *Eraser) loadOldestRetained(ctx context.Context) (k retainedData, err error) {
 	k.tombstonesCollectedUpTo = e.TombstonesCollectedUpTo()
 	if k.firstRetainedEntries, err = e.Store.FirstRetainedSeqs(ctx); err == nil {
-		k.ErasureResidue, err = e.Store.ErasureResidue(ctx)
+		k.OldestUnerasableRows, err = e.Store.OldestUnerasableRows(ctx)
 	}
 	return k, err
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// countTimeLimit limits the time spent counting the records that an erasure matches. It must stay well below the 2 s
+// matchCountTimeLimit limits the time spent counting the records that an erasure matches. It must stay well below the 2 s
 // after which clients fail over to another region.
-const countTimeLimit = time.Second
+const matchCountTimeLimit = time.Second
 
 // CountMatches counts the records and handles (unique names) in this region that an erasure of the subject would
 // remove. It changes nothing.
-func (e *Eraser) CountMatches(ctx context.Context, subject region.Subject) (m region.MatchCounts, err error) {
-	spans, deadline, names := subject.KeyRanges(), time.Now().Add(countTimeLimit), map[string]bool{}
+func (e *Eraser) CountMatches(ctx context.Context, subject region.Subject) (m region.ErasureMatchCounts, err error) {
+	spans, deadline, names := subject.KeyRanges(), time.Now().Add(matchCountTimeLimit), map[string]bool{}
 	terms, found := indexPatterns(subject), map[string]bool{}
 	scan := func(class region.Class, next func(after region.ErasureMatch) ([]region.ErasureMatch, error)) error {
 		for last := (region.ErasureMatch{}); ; {

@@ -17,8 +17,8 @@ import (
 // After the first barrier, all regions know of the erasure, and their earlier writes have arrived here. After the
 // second, all regions have applied the deletions and will write no more.
 type emptySearchStreak struct {
-	barrierVector  crdt.Vector
-	barriersPassed int // how many times all regions have caught up with barrierVector while the searches stayed empty
+	barrierVector      crdt.Vector
+	syncBarriersPassed int // how many times all regions have caught up with barrierVector while the searches stayed empty
 }
 
 // afterEmptySearch returns the streak extended by one more search that found nothing to erase. The arguments are the
@@ -28,12 +28,12 @@ func (c emptySearchStreak) afterEmptySearch(before, after position.View) emptySe
 	case c.barrierVector == nil || !before.Local().Applied.Covers(c.barrierVector): // start a new streak: this is the first empty search, or the database was rolled back
 		return emptySearchStreak{barrierVector: after.Local().Applied}
 	case before.AllPeersReporting() && before.StableVector().Covers(c.barrierVector):
-		return emptySearchStreak{after.Local().Applied, c.barriersPassed + 1}
+		return emptySearchStreak{after.Local().Applied, c.syncBarriersPassed + 1}
 	}
 	return c
 }
 
-func (c emptySearchStreak) isConclusive() bool { return c.barriersPassed >= 2 }
+func (c emptySearchStreak) isConclusive() bool { return c.syncBarriersPassed >= 2 }
 
 // deletionStageJob runs the first stage of each erasure. It deletes the matching data in this region, and marks the
 // stage as finished once no more such data can arrive from other regions.
@@ -42,7 +42,7 @@ type deletionStageJob struct {
 	search           *erasureSearch  // the search in progress, or nil
 	visitedErasures  map[string]bool // the IDs of the erasures that this round has visited
 	viewAtRoundStart position.View   // the replication state of all regions when this round began
-	startTime        time.Time
+	roundStartTime   time.Time
 }
 
 // step continues the current search, or starts a search for the next page of erasures.
@@ -66,13 +66,13 @@ func (r *deletionStageJob) step(ctx context.Context) (gc.Progress, error) {
 	return r.progress(len(page) > 0), err
 }
 
-// beginRound starts a round and reports whether it did. It skips rounds for up to blockedSearchInterval while a region
+// beginRound starts a round and reports whether it did. It skips rounds for up to searchIntervalWhileBlocked while a region
 // is unreachable and nothing has changed.
 func (r *deletionStageJob) beginRound() bool {
 	view := r.Tracker.View()
-	if time.Since(r.startTime) < blockedSearchInterval && view.Local() == r.viewAtRoundStart.Local() && len(view.UnavailablePeers()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachable(view) {
+	if time.Since(r.roundStartTime) < searchIntervalWhileBlocked && view.Local() == r.viewAtRoundStart.Local() && len(view.UnavailablePeers()) > 0 && r.backlog.WaitsFor == gc.DescribeUnreachablePeers(view) {
 		return false
 	}
-	r.visitedErasures, r.viewAtRoundStart, r.startTime = map[string]bool{}, view, time.Now()
+	r.visitedErasures, r.viewAtRoundStart, r.roundStartTime = map[string]bool{}, view, time.Now()
 	return true
 }

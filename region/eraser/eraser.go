@@ -23,7 +23,7 @@ type Store interface {
 	FindErasable(ctx context.Context, class region.Class, spans region.ErasureRanges, after string, limit int) ([]region.ErasureMatch, error)
 	HandlesByClaimant(ctx context.Context, spans []region.KeyRange, after region.ErasureMatch, limit int) ([]region.ErasureMatch, error)
 	EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (int64, error)
-	ErasureResidue(ctx context.Context) (store.ErasureResidue, error)
+	OldestUnerasableRows(ctx context.Context) (store.OldestUnerasableRows, error)
 	AnalyzeTables(ctx context.Context) error
 	FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error)
 }
@@ -50,8 +50,8 @@ type Eraser struct {
 }
 
 // New returns an Eraser. It does no background work until the caller runs its Jobs.
-func New(parts Deps) *Eraser {
-	return &Eraser{Deps: parts, emptySearchStreaks: map[string]emptySearchStreak{}}
+func New(deps Deps) *Eraser {
+	return &Eraser{Deps: deps, emptySearchStreaks: map[string]emptySearchStreak{}}
 }
 
 const (
@@ -59,9 +59,9 @@ const (
 	erasuresPerPage = 100
 	// analyzeTimeout limits one ANALYZE of all tables, and maxAnalyzePause limits the pause before the next one.
 	analyzeTimeout, maxAnalyzePause = 5 * time.Minute, 20 * time.Second
-	// blockedSearchInterval is the pause between searches for the same erasures while a region is unreachable and no
+	// searchIntervalWhileBlocked is the pause between searches for the same erasures while a region is unreachable and no
 	// entries are applied.
-	blockedSearchInterval = 10 * time.Second
+	searchIntervalWhileBlocked = 10 * time.Second
 )
 
 // Jobs returns the background jobs that carry out erasures, one for each stage. The jobs hold state, so each call of
@@ -93,10 +93,10 @@ func (e *Eraser) blockedReason(view position.View) string {
 // erasureScan is a pass through the erasures of one stage.
 type erasureScan struct {
 	*Eraser
-	stage              region.ErasureStage
-	lastScanned        store.Erasure        // the last erasure that the round has read
-	backlog            gc.Progress          // the number and age of the unfinished erasures found so far, for status reports
-	stateWhenLastEmpty *position.LocalState // the region's committed state when a scan last found no erasures; scans are skipped until it changes
+	stage                     region.ErasureStage
+	lastScanned               store.Erasure        // the last erasure that the round has read
+	backlog                   gc.Progress          // the number and age of the unfinished erasures found so far, for status reports
+	localStateAtLastEmptyScan *position.LocalState // the region's committed state when a scan last found no erasures; scans are skipped until it changes
 }
 
 // nextPage reads the next page of erasures. An empty page ends the round.
@@ -105,7 +105,7 @@ func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	if r.lastScanned.ID == "" {
 		r.backlog = gc.Progress{}
 	}
-	if view.Local().NewestAppliedFormat < format.Erasure || view.Local() == r.stateWhenLastEmpty {
+	if view.Local().NewestAppliedFormat < format.Erasure || view.Local() == r.localStateAtLastEmptyScan {
 		return nil, nil
 	}
 	page, err := r.Store.Erasures(ctx, r.stage, r.lastScanned, erasuresPerPage)
@@ -113,7 +113,7 @@ func (r *erasureScan) nextPage(ctx context.Context) ([]store.Erasure, error) {
 		return nil, err
 	}
 	if len(page) == 0 && r.lastScanned.ID == "" {
-		r.stateWhenLastEmpty = view.Local()
+		r.localStateAtLastEmptyScan = view.Local()
 	}
 	blocked := r.blockedReason(view)
 	for _, r.lastScanned = range page {
@@ -138,15 +138,15 @@ func (r *erasureScan) progress(more bool) gc.Progress {
 // writesToAdvanceStage returns the next write for an erasure whose current stage is done in this region. The first
 // write records that this region is done. The second begins the next stage, once all regions are done. While other
 // regions are still working, the result is nil.
-func writesToAdvanceStage(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
-	own, step := view.Local().Origin, region.Write{Key: e.ID, BaseVersion: finished}
+func writesToAdvanceStage(view position.View, e store.Erasure, appliedWhenFinished crdt.Vector) []region.Write {
+	own, step := view.Local().Origin, region.Write{Key: e.ID, BaseVersion: appliedWhenFinished}
 	switch {
 	case !slices.Contains(e.StageFinishedIn, own):
 		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: e.Stage}
 	case len(view.RegionsWithCurrentLogNotIn(e.StageFinishedIn))+len(view.UnavailablePeers()) > 0:
 		return nil
 	case e.Stage == region.StageDeleting:
-		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageAgingOut, AffectedEntries: finished}
+		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageAgingOut, AffectedEntries: appliedWhenFinished}
 	default:
 		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.StageErased}
 	}

@@ -27,11 +27,11 @@ const (
 // erasureSearch finds and deletes the data that matches one page of erasures.
 type erasureSearch struct {
 	*Eraser
-	erasures   []store.Erasure
-	erasureIDs []string
-	subjects   region.ErasureIndex
-	keyRanges  region.ErasureRanges
-	startView  position.View // the replication state of all regions when the search began
+	erasures          []store.Erasure
+	erasureIDs        []string
+	subjects          region.ErasureIndex
+	keyRanges         region.ErasureRanges
+	viewAtSearchStart position.View // the replication state of all regions when the search began
 
 	remainingClasses    []region.Class      // the classes that remain to be searched by key
 	claimantSearchDone  bool                // true once the handles (unique names) have been searched by holder as well as by name
@@ -40,7 +40,7 @@ type erasureSearch struct {
 }
 
 func (r *deletionStageJob) newSearch(page []store.Erasure) *erasureSearch {
-	s, all := &erasureSearch{Eraser: r.Eraser, erasures: page, startView: r.Tracker.View(), erasuresWithMatches: map[string]bool{}}, region.Subject{}
+	s, all := &erasureSearch{Eraser: r.Eraser, erasures: page, viewAtSearchStart: r.Tracker.View(), erasuresWithMatches: map[string]bool{}}, region.Subject{}
 	for _, e := range page {
 		s.erasureIDs, r.visitedErasures[e.ID] = append(s.erasureIDs, e.ID), true
 		s.subjects.Add(e.ID, e.Subject)
@@ -73,9 +73,9 @@ func (s *erasureSearch) step(ctx context.Context) (done bool, err error) {
 	after := s.Tracker.View()
 	var writes []region.Write
 	for _, e := range s.erasures {
-		if s.erasuresWithMatches[e.ID] || after.DatabaseRollbackCount() != s.startView.DatabaseRollbackCount() {
+		if s.erasuresWithMatches[e.ID] || after.DatabaseRollbackCount() != s.viewAtSearchStart.DatabaseRollbackCount() {
 			delete(s.emptySearchStreaks, e.ID)
-		} else if s.emptySearchStreaks[e.ID] = s.emptySearchStreaks[e.ID].afterEmptySearch(s.startView, after); s.emptySearchStreaks[e.ID].isConclusive() {
+		} else if s.emptySearchStreaks[e.ID] = s.emptySearchStreaks[e.ID].afterEmptySearch(s.viewAtSearchStart, after); s.emptySearchStreaks[e.ID].isConclusive() {
 			writes = append(writes, writesToAdvanceStage(after, e, after.Local().Applied)...)
 		}
 	}
@@ -121,8 +121,8 @@ func (s *erasureSearch) releaseHandlesByClaimant(ctx context.Context) error {
 // handles (unique names) under those regions' pinned prefixes.
 func (s *erasureSearch) conflictKeyRanges() region.ErasureRanges {
 	var unknown region.Subject
-	for prefix, home := range s.startView.Pins() {
-		if home != s.startView.Local().Origin.Region {
+	for prefix, home := range s.viewAtSearchStart.Pins() {
+		if home != s.viewAtSearchStart.Local().Origin.Region {
 			unknown.Prefixes = append(unknown.Prefixes, prefix)
 		}
 	}

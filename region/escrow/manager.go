@@ -77,10 +77,10 @@ func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time
 		took, queueFull := r.acquireUnitsAndCommit(ctx, needed, deadline, func() { err = commit() })
 		waited += took
 		if len(writes) > 1 {
-			r.recomputeShortage(ctx, err, needed)
+			r.restateShortageForWholeBatch(ctx, err, needed)
 		}
 		if queueFull || !r.shouldRetry(ctx, err, deadline) {
-			r.recordWaitAndRefill(ctx, needed, waited)
+			r.recordWaitTimeAndStartRefills(ctx, needed, waited)
 			return err
 		}
 	}
@@ -91,9 +91,9 @@ func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time
 func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
-	needed := r.satisfiableUnits(ctx, writes)
+	needed := r.unitsOfSatisfiablePurchases(ctx, writes)
 	waited, queueFull := r.acquireUnitsAndCommit(ctx, needed, deadline, func() { results, errs = commit(ctx, writes) })
-	r.recordWaitAndRefill(ctx, needed, waited)
+	r.recordWaitTimeAndStartRefills(ctx, needed, waited)
 	var again []region.Write
 	var places []int
 	for i, err := range errs {
@@ -129,9 +129,9 @@ func unitsNeeded(writes []region.Write) (needed map[string]int64) {
 	return needed
 }
 
-// satisfiableUnits returns, by stock key, the total units that the writes purchase. It skips each purchase for which
+// unitsOfSatisfiablePurchases returns, by stock key, the total units that the writes purchase. It skips each purchase for which
 // the reachable regions have too few units.
-func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) map[string]int64 {
+func (r *Manager) unitsOfSatisfiablePurchases(ctx context.Context, writes []region.Write) map[string]int64 {
 	needed, all := unitsNeeded(writes), map[string]int64{}
 	for key := range needed {
 		needed[key], all[key] = 0, r.readShares(ctx, key).totalUnits
@@ -144,9 +144,9 @@ func (r *Manager) satisfiableUnits(ctx context.Context, writes []region.Write) m
 	return needed
 }
 
-// recomputeShortage updates a *region.ShortageError in err to state how many units the whole atomic batch needs. The
+// restateShortageForWholeBatch updates a *region.ShortageError in err to state how many units the whole atomic batch needs. The
 // original numbers assume that the batch's earlier writes took effect, but a refused batch writes nothing.
-func (r *Manager) recomputeShortage(ctx context.Context, err error, needed map[string]int64) {
+func (r *Manager) restateShortageForWholeBatch(ctx context.Context, err error, needed map[string]int64) {
 	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
 			*short = *r.Positions.EscrowAccounts().NewShortageError(short.Key, needed[short.Key], stock.Units())
@@ -184,13 +184,13 @@ func (r *Manager) acquireUnitsAndCommit(ctx context.Context, needed map[string]i
 		if len(changes) == 0 {
 			break
 		}
-		waited += measureWaitForChannels(ctx, changes, deadline)
+		waited += timedWaitForAll(ctx, changes, deadline)
 	}
 	commit()
 	return waited, queueFull
 }
 
-func measureWaitForChannels(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
+func timedWaitForAll(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
 	begun := time.Now()
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
@@ -210,8 +210,8 @@ func (r *Manager) shouldRetry(ctx context.Context, err error, deadline time.Time
 	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.readShares(ctx, short.Key).totalUnits >= short.Requested
 }
 
-// recordWaitAndRefill records the waiting time, and starts background refills for the stocks that are running low.
-func (r *Manager) recordWaitAndRefill(ctx context.Context, needed map[string]int64, waited time.Duration) {
+// recordWaitTimeAndStartRefills records the waiting time, and starts background refills for the stocks that are running low.
+func (r *Manager) recordWaitTimeAndStartRefills(ctx context.Context, needed map[string]int64, waited time.Duration) {
 	if waited > 0 {
 		r.transferWaitSeconds.Observe(waited.Seconds())
 	}

@@ -42,7 +42,7 @@ func (q *purchaseQueue) wakeWaiters() {
 	q.changed = make(chan struct{})
 }
 
-// getOrCreateQueue returns the queue for key, and creates it if necessary. The caller must hold mu, and call dropIfIdle if the
+// getOrCreateQueue returns the queue for key, and creates it if necessary. The caller must hold mu, and call dropQueueIfIdle if the
 // queue may be left empty.
 func (r *Manager) getOrCreateQueue(key string) *purchaseQueue {
 	q := r.queues[key]
@@ -53,7 +53,7 @@ func (r *Manager) getOrCreateQueue(key string) *purchaseQueue {
 	return q
 }
 
-func (r *Manager) dropIfIdle(q *purchaseQueue) {
+func (r *Manager) dropQueueIfIdle(q *purchaseQueue) {
 	if q.numPurchases == 0 && len(q.pendingTransfers) == 0 {
 		delete(r.queues, q.key)
 	}
@@ -89,7 +89,7 @@ func (r *Manager) dequeuePurchase(key string, want int64) {
 	defer r.mu.Unlock()
 	q := r.getOrCreateQueue(key)
 	q.numPurchases, q.unitsWanted = q.numPurchases-1, q.unitsWanted-want
-	r.dropIfIdle(q)
+	r.dropQueueIfIdle(q)
 }
 
 // hasQueuedPurchases reports whether any purchase of the stock key is queued for units from other regions.
@@ -102,16 +102,16 @@ func (r *Manager) hasQueuedPurchases(key string) bool {
 
 // shortfall returns how many units the queued purchases will still lack after the pending transfers arrive. It also
 // returns the balances of the peers that have not been asked for units yet.
-func (q *purchaseQueue) shortfall(s stockShares) (units int64, unasked []stockShare) {
+func (q *purchaseQueue) shortfall(s stockShares) (units int64, unaskedPeers []stockShare) {
 	units = q.unitsWanted - s.own.units
 	for _, d := range s.peers {
 		if p := q.pendingTransfers[d.account]; p != nil {
 			units -= max(0, p.expectedTotalUnits-s.stock.Transferred(d.account, s.own.account))
 		} else {
-			unasked = append(unasked, d)
+			unaskedPeers = append(unaskedPeers, d)
 		}
 	}
-	return units, unasked
+	return units, unaskedPeers
 }
 
 // requestShortfall asks peers for the units that the queued purchases of the stock key still lack. It returns a channel
@@ -145,7 +145,7 @@ func (r *Manager) refillLocalShare(key string, want int64, s stockShares) {
 			r.mu.Lock()
 			q := r.getOrCreateQueue(key)
 			r.startTransfer(q, s, d, TransferRequest{MaxUnits: most})
-			r.dropIfIdle(q)
+			r.dropQueueIfIdle(q)
 			r.mu.Unlock()
 			s.own.units += min(most, d.units/2)
 		}
@@ -176,7 +176,7 @@ func (r *Manager) startTransfer(q *purchaseQueue, s stockShares, donor stockShar
 		r.numPendingTransfers--
 		delete(q.pendingTransfers, donor.account)
 		q.wakeWaiters()
-		r.dropIfIdle(q)
+		r.dropQueueIfIdle(q)
 	}()
 }
 

@@ -49,15 +49,15 @@ func (s stockShares) needsTransfer(want int64) bool {
 
 // chooseDonors yields the peers to ask for the lacking units, and how many to ask of each, in proportion to what each
 // holds. It uses the fewest peers that can cover the need with half of their units, or all peers if that is impossible.
-func chooseDonors(lacking int64, near []stockShare) iter.Seq2[stockShare, int64] {
+func chooseDonors(unitsLacking int64, peerShares []stockShare) iter.Seq2[stockShare, int64] {
 	var n int
 	var halves, all int64
-	for ; halves < lacking && n < len(near); n++ {
-		halves, all = halves+max(1, near[n].units/2), all+near[n].units
+	for ; halves < unitsLacking && n < len(peerShares); n++ {
+		halves, all = halves+max(1, peerShares[n].units/2), all+peerShares[n].units
 	}
 	return func(yield func(stockShare, int64) bool) {
-		for _, d := range near[:n] {
-			if !yield(d, int64(math.Ceil(float64(d.units)*min(1, float64(lacking)/float64(all))))) {
+		for _, d := range peerShares[:n] {
+			if !yield(d, int64(math.Ceil(float64(d.units)*min(1, float64(unitsLacking)/float64(all))))) {
 				return
 			}
 		}
@@ -66,18 +66,18 @@ func chooseDonors(lacking int64, near []stockShare) iter.Seq2[stockShare, int64]
 
 // salesRateSmoothingPurchases is the number of imaginary purchases added to each region's recent sales, so that a few
 // real sales cannot skew the estimated rate.
-const salesRateSmoothingCount = 8
+const salesRateSmoothingPurchases = 8
 
 // sellsOutLaterThan reports whether a peer's share will last clearly longer than localShare at recent sales rates. The
 // margin keeps units from moving back and forth. It grows from 9/8 to 4 times as sales become sparse.
-func (d stockShare) sellsOutLaterThan(own stockShare, take int64) bool {
-	assumed := salesRateSmoothingCount * float64(take)
-	return d.units > 1 && float64(d.units)*(float64(own.recentSales)+assumed) > float64(own.units)*(float64(d.recentSales)*9/8+4*assumed)
+func (d stockShare) sellsOutLaterThan(localShare stockShare, purchaseSize int64) bool {
+	assumed := salesRateSmoothingPurchases * float64(purchaseSize)
+	return d.units > 1 && float64(d.units)*(float64(localShare.recentSales)+assumed) > float64(localShare.units)*(float64(d.recentSales)*9/8+4*assumed)
 }
 
 // surplusUnits returns how many units a peer must transfer here so that both sell out together, and at least 1.
-func (d stockShare) surplusUnits(own stockShare, take int64) int64 {
-	assumed := salesRateSmoothingCount * float64(take)
-	part := (float64(own.recentSales) + assumed) / (float64(own.recentSales+d.recentSales) + 2*assumed)
-	return max(1, int64(math.Round(part*float64(own.units+d.units)))-own.units)
+func (d stockShare) surplusUnits(localShare stockShare, purchaseSize int64) int64 {
+	assumed := salesRateSmoothingPurchases * float64(purchaseSize)
+	part := (float64(localShare.recentSales) + assumed) / (float64(localShare.recentSales+d.recentSales) + 2*assumed)
+	return max(1, int64(math.Round(part*float64(localShare.units+d.units)))-localShare.units)
 }

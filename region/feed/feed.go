@@ -116,8 +116,8 @@ func (f *Feed) dispatchQueue() {
 }
 
 // followsWithoutGap reports whether the commit contains every log entry applied since the given version vector.
-func (c publishedCommit) followsWithoutGap(before crdt.Vector) bool {
-	return c.appliedVector.Covers(before) && before.Missing(c.appliedVector) == uint64(len(c.entries))
+func (c publishedCommit) followsWithoutGap(previous crdt.Vector) bool {
+	return c.appliedVector.Covers(previous) && previous.Missing(c.appliedVector) == uint64(len(c.entries))
 }
 
 func (f *Feed) deliverToWatchers(entries []*region.Entry) {

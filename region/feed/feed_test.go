@@ -68,7 +68,7 @@ func TestFeed_HeartbeatsMoveTheVectorAndCheckTheWatcher(t *testing.T) {
 		r.mu.Unlock()
 		time.Sleep(5 * time.Second)
 		r.want("end")
-		s.wantEnded(endNoLongerAllowed, 1)
+		s.wantEnded(endAccessRevoked, 1)
 	})
 }
 

@@ -19,7 +19,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		feedsEnded: metric.CounterVec(reg, "pangea_feed_ended_total",
 			"Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.", "reason"),
 	}
-	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endNoLongerAllowed} {
+	for _, why := range []endReason{endDisconnected, endTooSlow, endEntriesSkipped, endLogUnreadable, endAccessRevoked} {
 		m.feedsEnded.WithLabelValues(string(why))
 	}
 	return m

@@ -15,13 +15,13 @@ import (
 //
 // A client that comes from another region may be ahead of this one. Resume does not wait, because that region may be
 // unreachable. The client gets those changes again once they are readable here.
-func (w *Watcher) Resume(ctx context.Context, sent crdt.Vector) error {
-	sent = w.feed.cfg.Positions.ExpandVector(sent)
-	if w.sentUpTo = (crdt.Vector{}); !w.startVector.Covers(sent) {
-		w.clientResumeVector = sent
+func (w *Watcher) Resume(ctx context.Context, received crdt.Vector) error {
+	received = w.feed.cfg.Positions.ExpandVector(received)
+	if w.sentUpTo = (crdt.Vector{}); !w.startVector.Covers(received) {
+		w.clientResumeVector = received
 	}
 	for log, applied := range w.startVector {
-		if w.sentUpTo[log] = min(sent[log], applied); w.sentUpTo[log] == applied {
+		if w.sentUpTo[log] = min(received[log], applied); w.sentUpTo[log] == applied {
 			continue
 		}
 		if _, err := w.feed.logPages.pageContaining(ctx, log, w.sentUpTo[log]+1); err != nil {

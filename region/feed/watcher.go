@@ -20,11 +20,11 @@ const (
 type endReason string
 
 const (
-	endDisconnected    endReason = "left"    // the client has disconnected, or the region is stopping
-	endTooSlow         endReason = "slow"    // the backlog was too long
-	endEntriesSkipped  endReason = "skipped" // the region's state changed without the feed seeing the log entries
-	endLogUnreadable   endReason = "log"     // a log could not be read
-	endNoLongerAllowed endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or data residency rules have changed
+	endDisconnected   endReason = "left"    // the client has disconnected, or the region is stopping
+	endTooSlow        endReason = "slow"    // the backlog was too long
+	endEntriesSkipped endReason = "skipped" // the region's state changed without the feed seeing the log entries
+	endLogUnreadable  endReason = "log"     // a log could not be read
+	endAccessRevoked  endReason = "refused" // the region is not ready, the client's credentials are no longer valid, or data residency rules have changed
 )
 
 // Error implements error.
@@ -48,10 +48,10 @@ type Watcher struct {
 	lastHeartbeat      time.Time
 
 	// Feed.mu guards the remaining fields.
-	backlog         []*notification
-	backlogKeyCount int         // total number of keys in backlog
-	endReason       endReason   // why the feed has ended; "" while the watcher is active
-	dispatchedAtEnd crdt.Vector // position up to which changes were queued when the feed ended; nil if the backlog was dropped
+	backlog               []*notification
+	backlogKeyCount       int         // total number of keys in backlog
+	endReason             endReason   // why the feed has ended; "" while the watcher is active
+	finalDispatchedVector crdt.Vector // position up to which changes were queued when the feed ended; nil if the backlog was dropped
 }
 
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
@@ -88,7 +88,7 @@ func (f *Feed) enqueue(w *Watcher, n *notification) {
 	case last >= 0 && w.backlog[last] == n:
 	case last >= 0 && (w.backlogKeyCount > maxBacklogKeys || n.createdAt.Sub(w.backlog[0].createdAt) > maxBacklogAge):
 		f.endWatcher(w, endTooSlow)
-		w.backlog, w.dispatchedAtEnd = nil, nil
+		w.backlog, w.finalDispatchedVector = nil, nil
 	default:
 		w.backlog, w.backlogKeyCount = append(w.backlog, n), w.backlogKeyCount+len(n.changes)
 		w.wakeSender()
@@ -98,7 +98,7 @@ func (f *Feed) enqueue(w *Watcher, n *notification) {
 // endWatcher removes w from the index and records why its feed has ended. The caller must hold mu.
 func (f *Feed) endWatcher(w *Watcher, why endReason) {
 	if w.endReason == "" {
-		w.endReason, w.dispatchedAtEnd = why, f.dispatchedUpTo
+		w.endReason, w.finalDispatchedVector = why, f.dispatchedUpTo
 		f.watchersByPrefix.remove(w)
 		f.metrics.feedsEnded.WithLabelValues(string(why)).Inc()
 		w.wakeSender()
@@ -114,9 +114,9 @@ func (w *Watcher) wakeSender() {
 
 // Send writes events until ctx or the feed ends. A new watcher first gets a "start" event with startEventData.
 // checkStillAllowed runs before each heartbeat, and ends the feed if it fails. Send returns only write errors.
-func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
-	w.out, w.checkStillAllowed, w.lastHeartbeat = eventWriter{w: to, heartbeatsAsEvents: w.HeartbeatsAsEvents}, check, time.Now()
-	err := w.sendStartOrCatchUp(ctx, start)
+func (w *Watcher) Send(ctx context.Context, to io.Writer, startEventData []byte, checkStillAllowed func() error) error {
+	w.out, w.checkStillAllowed, w.lastHeartbeat = eventWriter{w: to, heartbeatsAsEvents: w.HeartbeatsAsEvents}, checkStillAllowed, time.Now()
+	err := w.sendStartOrCatchUp(ctx, startEventData)
 	for timer := time.NewTimer(w.feed.cfg.HeartbeatInterval); err == nil; {
 		select {
 		case <-ctx.Done():
@@ -135,9 +135,9 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 }
 
 // sendStartOrCatchUp sends the "start" event or, to a resuming watcher, the changes that it has missed.
-func (w *Watcher) sendStartOrCatchUp(ctx context.Context, start []byte) error {
+func (w *Watcher) sendStartOrCatchUp(ctx context.Context, startEventData []byte) error {
 	if w.out.writeReconnectDelay(); w.sentUpTo == nil {
-		w.out.writeStartEvent(w.feed.cfg.Positions.ShortenVector(w.startVector).String(), start)
+		w.out.writeStartEvent(w.feed.cfg.Positions.ShortenVector(w.startVector).String(), startEventData)
 		return w.out.flush()
 	}
 	w.out.writeHeartbeat(w.catchUpPosition().String())
@@ -179,23 +179,23 @@ func (w *Watcher) sendBacklog(heartbeat bool) error {
 }
 
 // takeBacklog removes and returns the watcher's pending notifications. ended is "" while the feed is active.
-func (w *Watcher) takeBacklog() (backlog []*notification, reached crdt.Vector, ended endReason) {
+func (w *Watcher) takeBacklog() (backlog []*notification, positionAfterBacklog crdt.Vector, ended endReason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
 	backlog, w.backlog, w.backlogKeyCount = w.backlog, nil, 0
 	if w.endReason != "" {
-		return backlog, w.dispatchedAtEnd, w.endReason
+		return backlog, w.finalDispatchedVector, w.endReason
 	}
 	return backlog, w.feed.dispatchedUpTo, ""
 }
 
 // sendHeartbeat sends a heartbeat with sentUpTo as its event id. This advances an idle client's resume position, which
 // would otherwise fall behind log retention.
-func (w *Watcher) sendHeartbeat(sent crdt.Vector) error {
+func (w *Watcher) sendHeartbeat(sentUpTo crdt.Vector) error {
 	if w.checkStillAllowed() != nil {
-		return endNoLongerAllowed
+		return endAccessRevoked
 	}
 	w.lastHeartbeat = time.Now()
-	w.out.writeHeartbeat(sent.String())
+	w.out.writeHeartbeat(sentUpTo.String())
 	return w.out.flush()
 }

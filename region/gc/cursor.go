@@ -33,8 +33,8 @@ type expiryRange struct {
 	until region.Expiry
 }
 
-// positionBefore returns the position in the expiry index just before all records that expire at the given time.
-func positionBefore(at region.Expiry) store.LifecycleRow {
+// expiryIndexPositionBefore returns the position in the expiry index just before all records that expire at the given time.
+func expiryIndexPositionBefore(at region.Expiry) store.LifecycleRow {
 	return store.LifecycleRow{Register: crdt.Register{Value: string(at)}}
 }
 
@@ -47,23 +47,23 @@ func (c *expiryCursor) reset() {
 
 // nextRange returns the next range of the expiry index to scan. If none is pending, it begins a new round that scans up
 // to the given time.
-func (c *expiryCursor) nextRange(pins string, until time.Time, seen crdt.Vector) expiryRange {
+func (c *expiryCursor) nextRange(pinsDigest string, until time.Time, stable crdt.Vector) expiryRange {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.needsRestart || c.pinsDigest != pins {
-		c.needsRestart, c.pinsDigest, c.scannedUpTo, c.pendingRanges, c.rescanRange = false, pins, "", nil, expiryRange{}
+	if c.needsRestart || c.pinsDigest != pinsDigest {
+		c.needsRestart, c.pinsDigest, c.scannedUpTo, c.pendingRanges, c.rescanRange = false, pinsDigest, "", nil, expiryRange{}
 	}
 	end := region.ExpiryAt(until)
 	c.scannedUpTo = min(c.scannedUpTo, end) // the clock may have been set back
 	if len(c.pendingRanges) > 0 {
 		return c.pendingRanges[0]
 	}
-	if c.rescanRange.until != "" && (c.stableVectorAtLastRescan == nil || !maps.Equal(seen, c.stableVectorAtLastRescan)) {
-		c.pendingRanges, c.rescanRange, c.stableVectorAtLastRescan = []expiryRange{c.rescanRange}, expiryRange{}, seen
+	if c.rescanRange.until != "" && (c.stableVectorAtLastRescan == nil || !maps.Equal(stable, c.stableVectorAtLastRescan)) {
+		c.pendingRanges, c.rescanRange, c.stableVectorAtLastRescan = []expiryRange{c.rescanRange}, expiryRange{}, stable
 	}
 	ahead := expiryRange{until: end}
 	if reached, ok := c.scannedUpTo.Time(); ok {
-		ahead.after = positionBefore(region.ExpiryAt(reached.Add(time.Millisecond)))
+		ahead.after = expiryIndexPositionBefore(region.ExpiryAt(reached.Add(time.Millisecond)))
 	}
 	c.pendingRanges, c.scannedUpTo = append(c.pendingRanges, ahead), end
 	return c.pendingRanges[0]
@@ -89,17 +89,17 @@ func (c *expiryCursor) hasPassed(expiry store.LifecycleRow) bool {
 	return region.Expiry(expiry.Value) <= c.scannedUpTo
 }
 
-// rescanWhenStable schedules an expiry to be scanned again after replication to all regions has advanced.
-func (c *expiryCursor) rescanWhenStable(expiry store.LifecycleRow) {
+// rescanWhenStableVectorChanges schedules an expiry to be scanned again after replication to all regions has advanced.
+func (c *expiryCursor) rescanWhenStableVectorChanges(expiry store.LifecycleRow) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := region.Expiry(expiry.Value)
-	c.rescanRange = expiryRange{positionBefore(min(at, cmp.Or(region.Expiry(c.rescanRange.after.Value), at))), max(at, c.rescanRange.until)}
+	c.rescanRange = expiryRange{expiryIndexPositionBefore(min(at, cmp.Or(region.Expiry(c.rescanRange.after.Value), at))), max(at, c.rescanRange.until)}
 }
 
 // rescanNextRound schedules expiry to be scanned again in the next round.
 func (c *expiryCursor) rescanNextRound(expiry store.LifecycleRow) {
-	c.rescanWhenStable(expiry)
+	c.rescanWhenStableVectorChanges(expiry)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stableVectorAtLastRescan = nil

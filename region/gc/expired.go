@@ -39,9 +39,9 @@ type expiryJob struct {
 	pinnedKeysOnly bool          // true for the job that deletes records pinned to this region
 	gracePeriod    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
 
-	cursor          expiryCursor
-	pageSize        int
-	firstRoundError error
+	cursor            expiryCursor
+	pageSize          int
+	firstErrorInRound error
 }
 
 func (c *Collector) newExpiryJobs() []*expiryJob {
@@ -56,7 +56,7 @@ func (c *Collector) newExpiryJobs() []*expiryJob {
 func (c *Collector) rescanIfCursorPassed(expiry store.LifecycleRow) {
 	for _, j := range c.expiredRecordJobs {
 		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.View(), expiry) {
-			j.cursor.rescanWhenStable(expiry)
+			j.cursor.rescanWhenStableVectorChanges(expiry)
 		}
 	}
 }
@@ -72,14 +72,14 @@ func (j *expiryJob) isResponsibleFor(view position.View, expiry store.LifecycleR
 
 // deletionCutoffs returns the two conditions for deleting an expired record. The record must have expired by expiredBy,
 // and stable must cover the write that set its expiry. expiredBy is zero if nothing may be deleted.
-func (j *expiryJob) deletionCutoffs(view position.View) (until time.Time, seen crdt.Vector) {
+func (j *expiryJob) deletionCutoffs(view position.View) (expiredBy time.Time, stable crdt.Vector) {
 	if j.pinnedKeysOnly {
 		return view.MedianClockTime(), view.Local().Applied
 	}
-	if until = view.AllWritesAppliedUntil(); until.IsZero() {
-		return until, nil
+	if expiredBy = view.AllWritesAppliedUntil(); expiredBy.IsZero() {
+		return expiredBy, nil
 	}
-	return until.Add(-clockSkewMargin - j.gracePeriod), view.StableVector()
+	return expiredBy.Add(-clockSkewMargin - j.gracePeriod), view.StableVector()
 }
 
 // blockedReason returns what the job must wait for before it can delete anything, or "" if it is not blocked.
@@ -88,7 +88,7 @@ func (j *expiryJob) blockedReason(view position.View) string {
 	case !ready:
 		return "this region to be ready: " + why
 	case !j.pinnedKeysOnly && (!view.InitialSyncDone() || view.AllWritesAppliedUntil().IsZero()):
-		return cmp.Or(DescribeUnreachable(view), "the reports of all regions")
+		return cmp.Or(DescribeUnreachablePeers(view), "the reports of all regions")
 	}
 	return ""
 }
@@ -114,11 +114,11 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.IsStatementError(err) {
 		p.HasMoreSteps, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {
-		j.firstRoundError = cmp.Or(j.firstRoundError, err)
+		j.firstErrorInRound = cmp.Or(j.firstErrorInRound, err)
 	}
-	err = j.firstRoundError // keep reporting a failed deletion until the round ends
+	err = j.firstErrorInRound // keep reporting a failed deletion until the round ends
 	if !p.HasMoreSteps {
-		j.firstRoundError = nil
+		j.firstErrorInRound = nil
 	}
 	if err != nil || p.HasMoreSteps || p.WaitsFor != "" {
 		return p, err
@@ -126,17 +126,17 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	if j.pinnedKeysOnly || view.MedianClockTime().Sub(until)-j.gracePeriod < lowPriorityJobInterval {
 		return Progress{}, nil
 	}
-	return j.estimateBlockedBacklog(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
+	return j.estimateBlockedBacklog(ctx, view, cmp.Or(DescribeUnreachablePeers(view), "the writes of all regions to be applied here"))
 }
 
 // selectDueExpiries picks the expired records that may be deleted now from a page of the expiry index. It stops at the
 // size limits of one step, and also returns how many items of the page it examined.
-func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, page []store.LifecycleRow, seen crdt.Vector) (due []store.LifecycleRow, read int, p Progress) {
-	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < maxTextBytesPerTx; read++ {
-		switch expiry := page[read]; {
+func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, page []store.LifecycleRow, stable crdt.Vector) (due []store.LifecycleRow, examined int, p Progress) {
+	for texts := 0; examined < len(page) && len(due) < maxRecordsPerStep && texts < maxTextBytesPerTx; examined++ {
+		switch expiry := page[examined]; {
 		case !j.isResponsibleFor(view, expiry):
-		case seen[expiry.Origin] < expiry.Seq:
-			j.cursor.rescanWhenStable(expiry)
+		case stable[expiry.Origin] < expiry.Seq:
+			j.cursor.rescanWhenStableVectorChanges(expiry)
 		default:
 			due = append(due, expiry)
 			p.AddBacklogItem(expiredSince(expiry))
@@ -149,15 +149,15 @@ func (j *expiryJob) selectDueExpiries(ctx context.Context, view position.View, p
 			}
 		}
 	}
-	return due, read, p
+	return due, examined, p
 }
 
 // deleteRecords deletes the given expired records, unless their expiry has changed. Failed deletions are retried in the
 // next round.
-func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecycleRow, seen crdt.Vector) (failure error) {
+func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecycleRow, stable crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
-		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, BaseVersion: seen}
+		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, BaseVersion: stable}
 	}
 	_, errs := j.Writer.DoAll(ctx, writes)
 	for i, err := range errs {
@@ -189,6 +189,6 @@ func expiredSince(expiry store.LifecycleRow) time.Time {
 }
 
 // hasPinnedKeys reports whether any prefix is pinned to the named region.
-func hasPinnedKeys(view position.View, name string) bool {
-	return slices.Contains(slices.Collect(maps.Values(view.Pins())), name)
+func hasPinnedKeys(view position.View, regionName string) bool {
+	return slices.Contains(slices.Collect(maps.Values(view.Pins())), regionName)
 }

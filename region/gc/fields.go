@@ -17,9 +17,9 @@ import (
 // deleted tombstone, so one fast clock would otherwise push them into the future.
 type fieldTombstoneJob struct {
 	txRunner
-	lastScanned        state.Member // the last field that the current round has scanned
-	stableAtRoundStart crdt.Vector  // what all regions had applied when the round began; nil forces a full scan in the next round
-	backlog            Progress     // the tombstones that the round could not delete
+	lastScanned              state.Member // the last field that the current round has scanned
+	stableVectorAtRoundStart crdt.Vector  // what all regions had applied when the round began; nil forces a full scan in the next round
+	backlog                  Progress     // the tombstones that the round could not delete
 }
 
 // step processes the next page of field tombstones. The round ends after one page if replication has not advanced since
@@ -31,17 +31,17 @@ func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 	view, unchanged := j.Tracker.View(), false
 	horizon := state.GCHorizon{Stable: view.StableVector(), MinClock: crdt.StampAt(view.SlowestClockTime())}
 	if j.lastScanned == (state.Member{}) {
-		unchanged = j.stableAtRoundStart != nil && maps.Equal(horizon.Stable, j.stableAtRoundStart)
-		j.stableAtRoundStart, j.backlog = horizon.Stable, Progress{}
+		unchanged = j.stableVectorAtRoundStart != nil && maps.Equal(horizon.Stable, j.stableVectorAtRoundStart)
+		j.stableVectorAtRoundStart, j.backlog = horizon.Stable, Progress{}
 	}
 	page, err := j.Store.FieldTombstones(ctx, j.lastScanned, j.rowLimit)
 	if err != nil {
-		j.stableAtRoundStart = nil
+		j.stableVectorAtRoundStart = nil
 		return j.backlog, err
 	}
 	due := slices.DeleteFunc(slices.Clone(page), func(t store.FieldTombstone) bool {
 		if t.Stamp > horizon.MinClock {
-			j.stableAtRoundStart = nil
+			j.stableVectorAtRoundStart = nil
 		}
 		if !t.MayBeRecordsLastRow && !horizon.CanCollect(t.Meta) {
 			j.backlog.addBlockedTombstone(view, t.Meta)
@@ -54,9 +54,9 @@ func (j *fieldTombstoneJob) step(ctx context.Context) (Progress, error) {
 	}
 	j.lastScanned = page[len(page)-1].Field
 	if err = j.dropTombstones(ctx, due); err != nil {
-		j.stableAtRoundStart = nil
+		j.stableVectorAtRoundStart = nil
 	}
-	return j.unfinishedProgress(j.backlog, len(due)), err
+	return j.progressWithMoreSteps(j.backlog, len(due)), err
 }
 
 // dropTombstones deletes the given field tombstones, unless a field was rewritten in the meantime. It also makes later

@@ -18,7 +18,7 @@ import (
 // Store is the region's database. Its methods are documented in package store.
 type Store interface {
 	ExpiredRecords(ctx context.Context, after store.LifecycleRow, by region.Expiry, limit int) ([]store.LifecycleRow, error)
-	TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error)
+	TombstonesWithUnpurgedRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error)
 	ListRecordMembers(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
 	ListRecordTombstones(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error)
 	FieldTombstones(ctx context.Context, after state.Member, limit int) ([]store.FieldTombstone, error)
@@ -58,11 +58,11 @@ type Config struct {
 // Run during each database session.
 type Collector struct {
 	Config
-	scheduler scheduler
-	budget    writerTimeBudget
+	scheduler        scheduler
+	writerTimeBudget writerTimeBudget
 
 	expiredRecordJobs  []*expiryJob
-	heavilyEdited      heavilyEditedTexts
+	heavilyEditedTexts heavilyEditedTexts
 	hasSoftDeletedRows atomic.Bool // true if commits have soft-deleted rows since the last purge began
 
 	tombstoneWatermark, softDeleteWatermark atomic.Pointer[collectionWatermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
@@ -72,8 +72,8 @@ type Collector struct {
 func New(cfg Config) *Collector {
 	cfg.TextHistoryRetention = cmp.Or(cfg.TextHistoryRetention, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: writerTimeBudget{lock: make(chan struct{}, 1)}}
-	c.heavilyEdited.keys, c.expiredRecordJobs = map[string]bool{}, c.newExpiryJobs()
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), writerTimeBudget: writerTimeBudget{lock: make(chan struct{}, 1)}}
+	c.heavilyEditedTexts.keys, c.expiredRecordJobs = map[string]bool{}, c.newExpiryJobs()
 	return c
 }
 
@@ -83,7 +83,7 @@ const lowPriorityJobInterval = 10 * time.Second
 
 // Run runs the jobs that garbage-collect records and tombstones, and any additional jobs passed in, until ctx is
 // cancelled.
-func (c *Collector) Run(ctx context.Context, more ...Job) {
+func (c *Collector) Run(ctx context.Context, extraJobs ...Job) {
 	var jobs []Job
 	for _, e := range c.expiredRecordJobs {
 		jobs = append(jobs, Job{Name: e.name, Interval: e.interval, Step: e.step})
@@ -95,7 +95,7 @@ func (c *Collector) Run(ctx context.Context, more ...Job) {
 		{Name: "released_handles", Interval: lowPriorityJobInterval, Step: (&releasedHandleJob{txRunner: c.newTxRunner()}).step},
 		{Name: "texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).step},
 		{Name: "edited_texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).collectHeavilyEdited},
-	}, more))
+	}, extraJobs))
 }
 
 // NotifyCommit notifies the jobs of the garbage that a commit has produced, so that they need not poll. If rows is nil,
@@ -108,7 +108,7 @@ func (c *Collector) NotifyCommit(rows *state.Rows) {
 		}
 		return
 	}
-	c.heavilyEdited.add(rows)
+	c.heavilyEditedTexts.add(rows)
 	for class, lifecycles := range rows.Lifecycles {
 		for key, cell := range lifecycles {
 			if !cell.Old.SoftDeletedUpTo.Covers(cell.New.SoftDeletedUpTo) {

@@ -33,7 +33,7 @@ func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
 	if len(page) == 0 || !view.AllPeersReporting() {
 		p := Progress{Backlog: j.backlog + len(page)}
 		if j.lastScanned, j.backlog = "", 0; p.Backlog > 0 {
-			p.WaitsFor = DescribeUnreachable(view)
+			p.WaitsFor = DescribeUnreachablePeers(view)
 		}
 		return p, nil
 	}
@@ -41,7 +41,7 @@ func (j *releasedHandleJob) step(ctx context.Context) (Progress, error) {
 	due := slices.DeleteFunc(slices.Clone(page), func(p store.LifecycleRow) bool { return stable[p.Origin] < p.Seq })
 	j.lastScanned, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
 	err = j.dropTombstones(ctx, due)
-	return j.unfinishedProgress(Progress{Backlog: j.backlog}, len(due)), err
+	return j.progressWithMoreSteps(Progress{Backlog: j.backlog}, len(due)), err
 }
 
 func (j *releasedHandleJob) dropTombstones(ctx context.Context, due []store.LifecycleRow) error {

@@ -40,12 +40,12 @@ func (j *softDeletedRowsJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, nil
 	}
 	err := j.dropNextPage(ctx)
-	return j.unfinishedProgress(Progress{}, len(j.recordsInProgress)), err
+	return j.progressWithMoreSteps(Progress{}, len(j.recordsInProgress)), err
 }
 
 // findRecords loads the next page of records that have soft-deleted rows, restricted to one class.
 func (j *softDeletedRowsJob) findRecords(ctx context.Context) error {
-	page, err := j.Store.TombstonesHidingRows(ctx, j.lastScanned, rowsPerScanPage)
+	page, err := j.Store.TombstonesWithUnpurgedRows(ctx, j.lastScanned, rowsPerScanPage)
 	if err != nil {
 		return err
 	}

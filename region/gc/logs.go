@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// frequentTrimBelowAge is the log retention below which logs are trimmed in every round, not only every tenth.
-	frequentTrimBelowAge = 100 * time.Second
+	// shortLogRetentionThreshold is the log retention below which logs are trimmed in every round, not only every tenth.
+	shortLogRetentionThreshold = 100 * time.Second
 	// maxEntriesPerTrim bounds the entries that one statement deletes.
 	maxEntriesPerTrim = 1000
 )
@@ -20,18 +20,18 @@ const (
 // first remaining entry of each log to the position tracker.
 type logTrimJob struct {
 	*Collector
-	retention       Retention
-	history         appliedVectorHistory
-	completedRounds int
-	firstRetained   crdt.Vector          // the first retained entry of each log
-	stateAtLastRead *position.LocalState // used to skip reloading firstRetained while the region's state is unchanged
+	retention             Retention
+	history               appliedVectorHistory
+	completedRounds       int
+	firstRetained         crdt.Vector          // the first retained entry of each log
+	localStateAtLastQuery *position.LocalState // used to skip reloading firstRetained while the region's state is unchanged
 }
 
 // step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
 // the remaining deletions free space.
 func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.View()
-	p, trim := unreachablePeerBacklog(view), j.completedRounds%10 == 0 || j.retention.LogAgeOrDefault() < frequentTrimBelowAge
+	p, trim := unreachablePeerBacklog(view), j.completedRounds%10 == 0 || j.retention.LogAgeOrDefault() < shortLogRetentionThreshold
 	var err error
 	if trim {
 		p.HasMoreSteps, err = j.trim(ctx, view)
@@ -41,12 +41,12 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	} else if err == nil {
 		j.completedRounds++
 	}
-	if !trim && view.Local() == j.stateAtLastRead {
+	if !trim && view.Local() == j.localStateAtLastQuery {
 		return p, nil
 	}
 	floors, failure := j.Store.FirstRetainedSeqs(ctx)
 	if failure == nil {
-		j.firstRetained, j.stateAtLastRead = floors, view.Local()
+		j.firstRetained, j.localStateAtLastQuery = floors, view.Local()
 		j.Tracker.SetFirstRetained(floors)
 	}
 	return p, errors.Join(err, failure)
@@ -59,7 +59,7 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 func (j *logTrimJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.DeletableEntries()
 	age, now, applied := j.retention.LogAgeOrDefault(), view.MedianClockTime(), position.VectorMin(view.AppliedByAll(), deletable)
-	settled := j.history.addAndLookBack(applied, time.Now(), age/10)
+	settled := j.history.addAndGetSampleOlderThan(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().DiskFull {
 			seq = min(seq, settled[log])
@@ -101,9 +101,9 @@ type appliedVectorSample struct {
 	applied crdt.Vector
 }
 
-// addAndLookBack records the current version vector, and returns the newest recorded vector that has at least the given
+// addAndGetSampleOlderThan records the current version vector, and returns the newest recorded vector that has at least the given
 // age. It returns nil if none is that old.
-func (m *appliedVectorHistory) addAndLookBack(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
+func (m *appliedVectorHistory) addAndGetSampleOlderThan(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
 	if last := len(*m) - 1; last < 0 || now.Sub((*m)[last].at) >= age/20 {
 		*m = append(*m, appliedVectorSample{now, applied})
 	}

@@ -26,16 +26,16 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	c.scheduler.run(ctx, []Job{
 		{Name: "logs", Interval: r.TrimInterval, Step: (&logTrimJob{Collector: c, retention: r}).step},
 		{Name: "idempotency_keys", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeIdempotencyKeys(ctx, r.IdempotencyKeyTTL, maxRowsPerPurge))
+			return progressAfterPurge(c.Store.PurgeIdempotencyKeys(ctx, r.IdempotencyKeyTTL, maxRowsPerPurge))
 		}},
 		{Name: "conflicts", Interval: 10 * r.TrimInterval, Step: func(ctx context.Context) (Progress, error) {
-			return retentionProgress(c.Store.PurgeConflicts(ctx, r.MaxConflicts, maxRowsPerPurge))
+			return progressAfterPurge(c.Store.PurgeConflicts(ctx, r.MaxConflicts, maxRowsPerPurge))
 		}},
 	})
 }
 
-// retentionProgress returns the Progress of a step that deleted n rows. A full batch means that more may remain.
-func retentionProgress(n int64, err error) (Progress, error) {
+// progressAfterPurge returns the Progress of a step that deleted n rows. A full batch means that more may remain.
+func progressAfterPurge(n int64, err error) (Progress, error) {
 	if n < maxRowsPerPurge {
 		return Progress{}, err
 	}

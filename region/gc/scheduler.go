@@ -22,8 +22,8 @@ const (
 	maxStepLockHold = 50 * time.Millisecond
 	// maxStepPause bounds the pause between two steps of a round, and between two transactions.
 	maxStepPause = time.Second
-	// stalledAfter is how long a job must fail continuously before it is reported as a problem.
-	stalledAfter = 30 * time.Second
+	// jobStallThreshold is how long a job must fail continuously before it is reported as a problem.
+	jobStallThreshold = 30 * time.Second
 )
 
 // Job is one kind of background deletion. It runs periodically. Each run, called a round, calls Step until the result
@@ -150,7 +150,7 @@ func (s *scheduler) status() []region.JobStatus {
 		p := s.lastProgress[name]
 		job := region.JobStatus{Name: name, Backlog: p.Backlog, WaitsFor: p.WaitsFor}
 		if !p.OldestGarbageAt.IsZero() {
-			job.OldestSeconds = max(0, time.Since(p.OldestGarbageAt).Seconds())
+			job.BacklogAgeSeconds = max(0, time.Since(p.OldestGarbageAt).Seconds())
 		}
 		jobs = append(jobs, job)
 	}
@@ -162,7 +162,7 @@ func (s *scheduler) problems() []region.Problem {
 	defer s.mu.Unlock()
 	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.lastProgress)), func(name string) bool {
 		since := s.lastProgress[name].failingSince
-		return since.IsZero() || time.Since(since) < stalledAfter
+		return since.IsZero() || time.Since(since) < jobStallThreshold
 	})
 	if len(stalled) == 0 {
 		return nil

@@ -61,12 +61,12 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 		}
 		got := s.status()
 		for i := range got {
-			got[i].OldestSeconds = float64(int(got[i].OldestSeconds))
+			got[i].BacklogAgeSeconds = float64(int(got[i].BacklogAgeSeconds))
 		}
 		want := []region.JobStatus{
-			{Name: "busy", Backlog: 7, OldestSeconds: 40},
-			{Name: "fails", OldestSeconds: 40, WaitsFor: "a retry after an error: no room"},
-			{Name: "hangs", OldestSeconds: 10, WaitsFor: "a retry after an error: context deadline exceeded"},
+			{Name: "busy", Backlog: 7, BacklogAgeSeconds: 40},
+			{Name: "fails", BacklogAgeSeconds: 40, WaitsFor: "a retry after an error: no room"},
+			{Name: "hangs", BacklogAgeSeconds: 10, WaitsFor: "a retry after an error: context deadline exceeded"},
 			{Name: "idle"},
 		}
 		if !slices.Equal(got, want) {
@@ -108,16 +108,16 @@ func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 		}
 	}
 	round("at first", "a", 100, 1, expiryRange{until: at(100)})
-	round("later", "a", 200, 1, expiryRange{positionBefore(at(101)), at(200)})
-	c.rescanWhenStable(positionBefore(at(7)))
-	c.rescanWhenStable(positionBefore(at(5)))
-	round("after expiries in the past", "a", 300, 2, expiryRange{positionBefore(at(5)), at(7)}, expiryRange{positionBefore(at(201)), at(300)})
-	c.rescanWhenStable(positionBefore(at(5)))
-	round("while they are not stable", "a", 400, 2, expiryRange{positionBefore(at(301)), at(400)})
-	c.rescanNextRound(positionBefore(at(6)))
-	round("after a failure", "a", 500, 2, expiryRange{positionBefore(at(5)), at(6)}, expiryRange{positionBefore(at(401)), at(500)})
-	round("when the clock is set back", "a", 50, 2, expiryRange{positionBefore(at(51)), at(50)})
-	round("after that", "a", 60, 2, expiryRange{positionBefore(at(51)), at(60)})
+	round("later", "a", 200, 1, expiryRange{expiryIndexPositionBefore(at(101)), at(200)})
+	c.rescanWhenStableVectorChanges(expiryIndexPositionBefore(at(7)))
+	c.rescanWhenStableVectorChanges(expiryIndexPositionBefore(at(5)))
+	round("after expiries in the past", "a", 300, 2, expiryRange{expiryIndexPositionBefore(at(5)), at(7)}, expiryRange{expiryIndexPositionBefore(at(201)), at(300)})
+	c.rescanWhenStableVectorChanges(expiryIndexPositionBefore(at(5)))
+	round("while they are not stable", "a", 400, 2, expiryRange{expiryIndexPositionBefore(at(301)), at(400)})
+	c.rescanNextRound(expiryIndexPositionBefore(at(6)))
+	round("after a failure", "a", 500, 2, expiryRange{expiryIndexPositionBefore(at(5)), at(6)}, expiryRange{expiryIndexPositionBefore(at(401)), at(500)})
+	round("when the clock is set back", "a", 50, 2, expiryRange{expiryIndexPositionBefore(at(51)), at(50)})
+	round("after that", "a", 60, 2, expiryRange{expiryIndexPositionBefore(at(51)), at(60)})
 	round("with other pins", "b", 70, 2, expiryRange{until: at(70)})
 	c.reset()
 	round("after a snapshot", "b", 80, 2, expiryRange{until: at(80)})

@@ -22,13 +22,13 @@ const (
 // garbage, however long that takes, so that constantly edited texts cannot starve the others.
 type textTombstoneJob struct {
 	txRunner
-	roundStart       time.Time
-	nextRoundHorizon crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
-	gcHorizon        crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
-	lastListedKey    string      // the key of the last text that the round has listed
-	pendingKeys      []string    // the listed texts that are not yet fully collected
-	roundDone        bool
-	backlog          Progress // the texts whose garbage collection is blocked by an unreachable region
+	roundStart         time.Time
+	nextRoundGCHorizon crdt.Vector // what all regions had applied when this round began; the next round collects tombstones up to this vector
+	gcHorizon          crdt.Vector // the version vector up to which this round collects tombstones; nil in the first round
+	lastListedKey      string      // the key of the last text that the round has listed
+	pendingKeys        []string    // the listed texts that are not yet fully collected
+	roundDone          bool
+	backlog            Progress // the texts whose garbage collection is blocked by an unreachable region
 }
 
 func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
@@ -49,7 +49,7 @@ func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
 	}
 	n, err := j.collect(ctx, j.gcHorizon, j.pendingKeys...)
 	j.pendingKeys = j.pendingKeys[n:]
-	return j.unfinishedProgress(Progress{}, len(j.pendingKeys)), err
+	return j.progressWithMoreSteps(Progress{}, len(j.pendingKeys)), err
 }
 
 // beginRound starts a pass over all texts. It collects only tombstones that all regions had applied one pass earlier,
@@ -57,29 +57,29 @@ func (j *textTombstoneJob) step(ctx context.Context) (_ Progress, err error) {
 func (j *textTombstoneJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.View()
 	next := view.StableVector()
-	skip := j.nextRoundHorizon == nil || j.gcHorizon != nil && maps.Equal(j.nextRoundHorizon, j.gcHorizon)
-	*j = textTombstoneJob{txRunner: j.txRunner, roundStart: time.Now(), nextRoundHorizon: next, gcHorizon: j.nextRoundHorizon, roundDone: skip}
-	if !skip || DescribeUnreachable(view) == "" {
+	skip := j.nextRoundGCHorizon == nil || j.gcHorizon != nil && maps.Equal(j.nextRoundGCHorizon, j.gcHorizon)
+	*j = textTombstoneJob{txRunner: j.txRunner, roundStart: time.Now(), nextRoundGCHorizon: next, gcHorizon: j.nextRoundGCHorizon, roundDone: skip}
+	if !skip || DescribeUnreachablePeers(view) == "" {
 		return nil
 	}
 	keys, err := j.Store.TextsNeedingGC(ctx, "", rowsPerScanPage)
 	if len(keys) > 0 {
-		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachable(view)}
+		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachablePeers(view)}
 	}
 	return err
 }
 
 // collectHeavilyEdited deletes the removed characters of one text that has had more than maxEditsBeforeGC edits.
 func (j *textTombstoneJob) collectHeavilyEdited(ctx context.Context) (Progress, error) {
-	key := j.heavilyEdited.anyKey()
+	key := j.heavilyEditedTexts.anyKey()
 	if key == "" {
 		return Progress{}, nil
 	}
 	finished, err := j.collect(ctx, j.Tracker.View().StableVector(), key)
 	if finished == 1 {
-		j.heavilyEdited.remove(key)
+		j.heavilyEditedTexts.remove(key)
 	}
-	return j.unfinishedProgress(Progress{}, 1-finished), err
+	return j.progressWithMoreSteps(Progress{}, 1-finished), err
 }
 
 // collect deletes removed characters from as many of the texts as fit in a transaction. It returns how many texts are finished.

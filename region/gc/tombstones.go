@@ -51,14 +51,14 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		horizon.Stable = nil
 	}
 	j.lastScanned, j.watermark.collectedUpTo = page[len(page)-1].Ref, position.VectorMin(j.watermark.collectedUpTo, horizon.Stable)
-	return j.unfinishedProgress(j.backlog, len(due)), err
+	return j.progressWithMoreSteps(j.backlog, len(due)), err
 }
 
 // selectCollectable returns the records in the page whose tombstones may be garbage-collected now. It counts the other
 // tombstones as backlog.
 func (j *tombstoneJob) selectCollectable(page []store.LifecycleRow, view position.View, horizon state.GCHorizon) (due []region.Ref) {
 	for _, part := range page {
-		switch tombstone := state.TombstoneOf(part.PartName, part.Register); {
+		switch tombstone := state.TombstoneMetaOf(part.PartName, part.Register); {
 		case strings.HasPrefix(part.PartName, state.SoftDeletedRowPrefix): // skip soft-deletion markers, which softDeletedRowsJob removes
 		case horizon.CanCollect(tombstone):
 			due = append(due, part.Ref)
@@ -101,7 +101,7 @@ func (j *tombstoneJob) dropTombstones(ctx context.Context, refs []region.Ref, ho
 			floor = max(floor, tx.CollectTombstones(ref, horizon))
 			lifecycle := rows.Lifecycles[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(lifecycle.LastDeletion, lifecycle.LastExpiryDeletion) {
-				if ref.Class == region.Prefs && len(lifecycle.SoftDeletedUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
+				if ref.Class == region.Prefs && len(lifecycle.SoftDeletedUpTo) > 0 || horizon.KeepsTombstoneForLateWrites(kept) {
 					j.watermark.collectedUpTo = j.watermark.collectedUpTo.Clone()
 					j.watermark.collectedUpTo[kept.Origin] = min(j.watermark.collectedUpTo[kept.Origin], kept.Seq-1)
 				}
@@ -118,7 +118,7 @@ func (p *Progress) addBlockedTombstone(view position.View, tombstone crdt.Meta) 
 	if p.AddBacklogItem(tombstone.Stamp.Time()); p.OldestGarbageAt.Equal(oldest) {
 		return
 	}
-	p.WaitsFor = DescribeUnreachable(view)
+	p.WaitsFor = DescribeUnreachablePeers(view)
 	switch peer := view.PeerDelayingStability(crdt.Vector{tombstone.Origin: tombstone.Seq}); {
 	case p.WaitsFor != "":
 	case peer != "":
@@ -128,8 +128,10 @@ func (p *Progress) addBlockedTombstone(view position.View, tombstone crdt.Meta) 
 	}
 }
 
-// DescribeUnreachable formats the unreachable peers for Progress.WaitsFor. It returns "" if there are none.
-func DescribeUnreachable(view position.View) string { return DescribeRegions(view.UnavailablePeers()) }
+// DescribeUnreachablePeers formats the unreachable peers for Progress.WaitsFor. It returns "" if there are none.
+func DescribeUnreachablePeers(view position.View) string {
+	return DescribeRegions(view.UnavailablePeers())
+}
 
 // DescribeRegions formats region names for Progress.WaitsFor. It returns "" if names is empty.
 func DescribeRegions(names []string) string {
@@ -142,8 +144,8 @@ func DescribeRegions(names []string) string {
 // collectionWatermark records how far a garbage collection job has got. The job has purged the tombstones or
 // soft-deleted rows of all deletions up to the log positions in collectedUpTo.
 type collectionWatermark struct {
-	collectedUpTo        crdt.Vector
-	databaseReplacements uint64 // the number of rollbacks when the round began; another rollback invalidates the watermark
+	collectedUpTo         crdt.Vector
+	databaseRollbackCount uint64 // the number of rollbacks when the round began; another rollback invalidates the watermark
 }
 
 func newWatermark(view position.View) *collectionWatermark {
@@ -155,7 +157,7 @@ func newWatermark(view position.View) *collectionWatermark {
 // timestamp in the future may remain.
 func (c *Collector) CollectedUpTo() crdt.Vector {
 	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.softDeleteWatermark.Load(), c.Tracker.DatabaseRollbackCount()
-	if tombstones == nil || hidden == nil || tombstones.databaseReplacements != replaced || hidden.databaseReplacements != replaced {
+	if tombstones == nil || hidden == nil || tombstones.databaseRollbackCount != replaced || hidden.databaseRollbackCount != replaced {
 		return nil
 	}
 	return position.VectorMin(tombstones.collectedUpTo, hidden.collectedUpTo)

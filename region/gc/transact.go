@@ -35,24 +35,24 @@ func (c *Collector) newTxRunner() txRunner { return txRunner{Collector: c, rowLi
 
 // transact loads rows, calls change, and commits, in one throttled transaction. change returns the highest timestamp of
 // the tombstones that it dropped, and the approximate number of changed rows.
-func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, changes int)) error {
+func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (maxDroppedStamp crdt.Stamp, changes int)) error {
 	if rows.Len() == 0 {
 		return nil
 	}
 	begun := time.Now()
 	select {
-	case w.budget.lock <- struct{}{}:
-		defer func() { <-w.budget.lock }()
+	case w.writerTimeBudget.lock <- struct{}{}:
+		defer func() { <-w.writerTimeBudget.lock }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	poll.Sleep(ctx, time.Until(w.budget.nextTxAt))
+	poll.Sleep(ctx, time.Until(w.writerTimeBudget.nextTxAt))
 	changes := 0
-	took, err := w.Writer.Transact(ctx, rows, func(tx *state.Tx) (floor crdt.Stamp, commit bool) {
-		floor, changes = change(tx)
-		return floor, changes > 0
+	took, err := w.Writer.Transact(ctx, rows, func(tx *state.Tx) (maxDroppedStamp crdt.Stamp, commit bool) {
+		maxDroppedStamp, changes = change(tx)
+		return maxDroppedStamp, changes > 0
 	})
-	w.budget.nextTxAt = time.Now().Add(min(3*took, maxStepPause))
+	w.writerTimeBudget.nextTxAt = time.Now().Add(min(3*took, maxStepPause))
 	w.throttledTime += time.Since(begun)
 	switch {
 	case took > targetTxDuration:
@@ -63,9 +63,9 @@ func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*
 	return err
 }
 
-// unfinishedProgress adds extraItems to the backlog, and returns a Progress that requests another step.
-func (w *txRunner) unfinishedProgress(left Progress, found int) Progress {
-	left.HasMoreSteps, left.Backlog = true, left.Backlog+found
-	left.throttledTime, w.throttledTime = w.throttledTime, 0
-	return left
+// progressWithMoreSteps adds extraItems to the backlog, and returns a Progress that requests another step.
+func (w *txRunner) progressWithMoreSteps(backlog Progress, extraItems int) Progress {
+	backlog.HasMoreSteps, backlog.Backlog = true, backlog.Backlog+extraItems
+	backlog.throttledTime, w.throttledTime = w.throttledTime, 0
+	return backlog
 }

@@ -18,10 +18,10 @@ import (
 //
 // If one write is refused, the error is a *region.BatchLineError. The elements of batch.Lines are modified.
 func (h *Handles) CommitBatch(ctx context.Context, batch region.Write, peers AckOptions) (region.Result, error) {
-	if older := h.deps.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
+	if older := h.deps.Positions.PeersWithoutFeature(region.ReadsFormat(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
-	if !h.deps.Positions.CanSettle() { // refuse early: reservations that this region could neither commit nor abort would block the handles
+	if !h.deps.Positions.CanResolveReservations() { // refuse early: reservations that this region could neither commit nor abort would block the handles
 		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
@@ -33,7 +33,7 @@ func (h *Handles) CommitBatch(ctx context.Context, batch region.Write, peers Ack
 		if err == nil {
 			return result, h.waitReplicated(ctx, result.Position, names, peers)
 		}
-		if !errors.Is(err, region.ErrContended) || time.Since(since) > h.cfg.OwnerTimeout {
+		if !errors.Is(err, region.ErrHandleContended) || time.Since(since) > h.cfg.OwnerTimeout {
 			return region.Result{}, err
 		}
 	}
@@ -41,7 +41,7 @@ func (h *Handles) CommitBatch(ctx context.Context, batch region.Write, peers Ack
 
 // tryCommitBatch reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
 // idempotent replay.
-func (h *Handles) tryCommitBatch(ctx context.Context, id region.BatchID, batch region.Write, names []*batchHandle, peers AckOptions) (result region.Result, err error) {
+func (h *Handles) tryCommitBatch(ctx context.Context, id region.BatchID, batch region.Write, names []*handleInBatch, peers AckOptions) (result region.Result, err error) {
 	defer h.batches.begin(id)()
 	if err = h.reserveAll(ctx, id, names, peers.Timeout); err == nil {
 		attachReservations(batch.BatchWrites, names)
@@ -60,14 +60,14 @@ func (h *Handles) tryCommitBatch(ctx context.Context, id region.BatchID, batch r
 // reserveAll is the prepare phase of the two-phase commit. It returns nil once all handles are reserved and the
 // reservations have replicated to this region, where the commit checks them. It retries while a handle's owner is
 // changing.
-func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) error {
+func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*handleInBatch, wait time.Duration) error {
 	for missing, since := names, time.Now(); ; {
 		h.reserveAtOwners(ctx, id, missing, wait)
-		missing = slices.DeleteFunc(slices.Clone(missing), (*batchHandle).reserved)
+		missing = slices.DeleteFunc(slices.Clone(missing), (*handleInBatch).reserved)
 		if len(missing) == 0 {
 			break
 		}
-		first := slices.MinFunc(missing, func(a, b *batchHandle) int { return a.errorReportingOrder() - b.errorReportingOrder() })
+		first := slices.MinFunc(missing, func(a, b *handleInBatch) int { return a.errorRank() - b.errorRank() })
 		if first.denied() {
 			return h.denialError(ctx, first)
 		}
@@ -85,7 +85,7 @@ func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*ba
 
 // denialError returns the error for a batch that claims a taken handle or releases a free one. It first waits briefly
 // for the entry that caused the denial, so that the client's next local read agrees with the error.
-func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
+func (h *Handles) denialError(ctx context.Context, n *handleInBatch) error {
 	h.waitAppliedBriefly(ctx, n.Position.Vector())
 	result := region.Result{Outcome: region.HandleTaken, Value: n.Holder, Position: n.Position}
 	if n.Outcome == Free {
@@ -97,7 +97,7 @@ func (h *Handles) denialError(ctx context.Context, n *batchHandle) error {
 // abortReservations aborts the handle reservations of a batch. That is safe even if the batch may have committed,
 // because aborting a reservation that no longer exists has no effect. If an abort fails here, AbortAbandonedReservations repeats it
 // later.
-func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
+func (h *Handles) abortReservations(ctx context.Context, names []*handleInBatch) {
 	var writes []region.Write
 	for _, n := range names {
 		if n.reserved() {
@@ -110,7 +110,7 @@ func (h *Handles) abortReservations(ctx context.Context, names []*batchHandle) {
 
 // waitReplicated waits until the batch's log entry can survive the loss of a region. It then waits briefly for the
 // handles' owners to apply the entry. That wait may time out, because an owner can ask for the outcome later.
-func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, names []*batchHandle, peers AckOptions) error {
+func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, names []*handleInBatch, peers AckOptions) error {
 	if err := h.policy().waitDurable(ctx, entry, peers); err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// batchHandle is the coordinator's state for one handle in a batch.
-type batchHandle struct {
+// handleInBatch is the coordinator's state for one handle in a batch.
+type handleInBatch struct {
 	ReserveIntent
 	firstLineIndex, lastLineIndex int    // indexes of the batch's first and last write to this handle
 	finalClaimant                 string // who holds the handle after the whole batch; "" if the batch releases it
@@ -21,8 +21,8 @@ type batchHandle struct {
 // collectHandles returns the distinct handles that a batch's writes (lines) claim or release. It replaces the key of
 // each such write with the spelling under which the handle is stored. It refuses a write that contradicts an earlier
 // write to the same handle.
-func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (names []*batchHandle, err error) {
-	byRow := map[string]*batchHandle{}
+func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (names []*handleInBatch, err error) {
+	byRow := map[string]*handleInBatch{}
 	for i := range lines {
 		w := &lines[i]
 		if w.Class() != region.Handle {
@@ -33,7 +33,7 @@ func (h *Handles) collectHandles(ctx context.Context, lines []region.Write) (nam
 		}
 		before, after := claimantsBeforeAndAfter(w)
 		if n := byRow[w.Key]; n == nil {
-			byRow[w.Key] = &batchHandle{ReserveIntent: ReserveIntent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLineIndex: i}
+			byRow[w.Key] = &handleInBatch{ReserveIntent: ReserveIntent{Name: w.Key, Claimant: w.Value, Release: after == ""}, firstLineIndex: i}
 			names = append(names, byRow[w.Key])
 		} else if n.finalClaimant != before {
 			return nil, &region.BatchLineError{Line: i, Err: region.ErrBatchHandleConflict}
@@ -52,18 +52,20 @@ func claimantsBeforeAndAfter(w *region.Write) (before, after string) {
 	return "", w.Value
 }
 
-func (n *batchHandle) reserved() bool { return n.err == nil && n.Outcome == Reserved }
-func (n *batchHandle) denied() bool   { return n.err == nil && (n.Outcome == Taken || n.Outcome == Free) }
+func (n *handleInBatch) reserved() bool { return n.err == nil && n.Outcome == Reserved }
+func (n *handleInBatch) denied() bool {
+	return n.err == nil && (n.Outcome == Taken || n.Outcome == Free)
+}
 
-// alreadyTransferred reports whether the batch was denied because the handle already belongs to the claimant that the
+// alreadyHeldByNewClaimant reports whether the batch was denied because the handle already belongs to the claimant that the
 // batch would transfer it to.
-func (n *batchHandle) alreadyTransferred() bool {
+func (n *handleInBatch) alreadyHeldByNewClaimant() bool {
 	return n.denied() && n.Release && n.finalClaimant != "" && n.Holder == n.finalClaimant
 }
 
 // refusedLineIndex returns the index of the batch's write to blame if this handle cannot be reserved.
-func (n *batchHandle) refusedLineIndex() int {
-	if n.alreadyTransferred() {
+func (n *handleInBatch) refusedLineIndex() int {
+	if n.alreadyHeldByNewClaimant() {
 		return n.lastLineIndex
 	}
 	return n.firstLineIndex
@@ -72,13 +74,13 @@ func (n *batchHandle) refusedLineIndex() int {
 // errorRank selects the error to report when several handles of a batch fail. The lowest rank wins: claims, then
 // transfers, then releases. Errors of claims and transfers name the current holder, so a retrying client can see that
 // its first attempt succeeded.
-func (n *batchHandle) errorReportingOrder() int {
+func (n *handleInBatch) errorRank() int {
 	switch {
 	case !n.Release && n.denied():
 		return 0
 	case !n.Release:
 		return 1
-	case n.alreadyTransferred():
+	case n.alreadyHeldByNewClaimant():
 		return 2
 	case n.denied():
 		return 3
@@ -88,7 +90,7 @@ func (n *batchHandle) errorReportingOrder() int {
 
 // attachReservations adds to each of a batch's handle writes the log position of the handle's reservation. The writer
 // commits the batch only if every handle still has exactly that reservation.
-func attachReservations(lines []region.Write, names []*batchHandle) {
+func attachReservations(lines []region.Write, names []*handleInBatch) {
 	at := make(map[string]region.Position, len(names))
 	for _, n := range names {
 		at[n.Name] = n.Position
@@ -101,7 +103,7 @@ func attachReservations(lines []region.Write, names []*batchHandle) {
 }
 
 // reservationVector returns a vector that covers the log entries of all granted reservations.
-func reservationVector(names []*batchHandle) crdt.Vector {
+func reservationVector(names []*handleInBatch) crdt.Vector {
 	v := crdt.Vector{}
 	for _, n := range names {
 		if n.reserved() {

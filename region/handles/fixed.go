@@ -88,7 +88,7 @@ func (f fixedOwnerPolicy) get(ctx context.Context, name string, peers AckOptions
 // waitDurable waits until peers store the entry at p, so that the loss of this region cannot undo
 // it. If no peer is registered, there is none to wait for.
 func (f fixedOwnerPolicy) waitDurable(ctx context.Context, p region.Position, peers AckOptions) error {
-	if p == (region.Position{}) || f.deps.Positions.NumRegistered() == 0 {
+	if p == (region.Position{}) || f.deps.Positions.NumRegisteredPeers() == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.Timeout)

@@ -62,20 +62,20 @@ type OwnerResponse struct {
 //   - A proxy's error: the outcome is unknown, because the request may have arrived.
 func (r OwnerResponse) forwardOutcome() string {
 	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
-		return outcomeUnavailable
+		return forwardOutcomeUnavailable
 	}
 	if r.Status != http.StatusServiceUnavailable {
-		return outcomeRelayed
+		return forwardOutcomeRelayed
 	}
 	var problem struct{ Type string }
 	_ = json.Unmarshal(r.Body, &problem)
 	switch problem.Type {
 	case "/problems/not-caught-up", "/problems/reserved":
-		return outcomeRelayed
+		return forwardOutcomeRelayed
 	case "/problems/not-ready", "/problems/unavailable", "/problems/busy", "/problems/owner-away":
-		return outcomeUnavailable
+		return forwardOutcomeUnavailable
 	}
-	return outcomeUnknown
+	return forwardOutcomeUnknown
 }
 
 func newClient(cfg Config) *http.Client {
@@ -141,11 +141,11 @@ func (h *Handles) nextHops(r ForwardedRequest, owner string) []string {
 // sendViaAnyHop tries each of hops in order until the owner responds. It does not resend a write that may have reached the
 // owner, because the write could then take effect twice.
 func (h *Handles) sendViaAnyHop(ctx context.Context, r ForwardedRequest, hops []string, owner string) (reply OwnerResponse, outcome string, err error) {
-	outcome, err = outcomeUnavailable, errors.New("it has not reported recently")
+	outcome, err = forwardOutcomeUnavailable, errors.New("it has not reported recently")
 	for _, hop := range hops {
 		reply, outcome, err = h.sendVia(ctx, r, hop, owner)
-		responded := outcome == outcomeRelayed || hop == owner && reply.Status != 0
-		if responded || outcome == outcomeUnknown && !isReadMethod(r.Method) || ctx.Err() != nil {
+		responded := outcome == forwardOutcomeRelayed || hop == owner && reply.Status != 0
+		if responded || outcome == forwardOutcomeUnknown && !isReadMethod(r.Method) || ctx.Err() != nil {
 			break
 		}
 	}
@@ -157,7 +157,7 @@ func isReadMethod(method string) bool { return method == http.MethodGet || metho
 // forwardError wraps err in region.ErrUnknownOutcome for a write that may have taken effect, and otherwise in
 // ErrOwnerUnavailable.
 func forwardError(owner, outcome, method string, err error) error {
-	if outcome == outcomeUnavailable || isReadMethod(method) {
+	if outcome == forwardOutcomeUnavailable || isReadMethod(method) {
 		return fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, owner, err)
 	}
 	return fmt.Errorf("%w: ask %s: %w", region.ErrUnknownOutcome, owner, err)
@@ -168,7 +168,7 @@ func forwardError(owner, outcome, method string, err error) error {
 func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner string) (OwnerResponse, string, error) {
 	out, err := h.newRequest(ctx, r, hop)
 	if err != nil {
-		return OwnerResponse{}, outcomeUnavailable, err
+		return OwnerResponse{}, forwardOutcomeUnavailable, err
 	}
 	if hop != owner {
 		out.Header.Set(ForwardOnwardHeader, "1")
@@ -176,9 +176,9 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 	resp, err := h.client.Do(out)
 	if err != nil {
 		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.IsCertRejected(err) {
-			return OwnerResponse{}, outcomeUnavailable, err
+			return OwnerResponse{}, forwardOutcomeUnavailable, err
 		}
-		return OwnerResponse{}, outcomeUnknown, err
+		return OwnerResponse{}, forwardOutcomeUnknown, err
 	}
 	defer resp.Body.Close()
 	respBody, err := io.ReadAll(io.LimitReader(resp.Body, maxReplyBytes+1))
@@ -186,14 +186,14 @@ func (h *Handles) sendVia(ctx context.Context, r ForwardedRequest, hop, owner st
 		err = fmt.Errorf("a response of more than %d bytes", maxReplyBytes)
 	}
 	if err != nil {
-		return OwnerResponse{}, outcomeUnknown, err
+		return OwnerResponse{}, forwardOutcomeUnknown, err
 	}
 	reply := OwnerResponse{Status: resp.StatusCode, Header: resp.Header, Body: respBody}
 	outcome := reply.forwardOutcome()
 	if _, elected := h.policy().(electedOwnerPolicy); reply.Status == http.StatusMisdirectedRequest && (elected || hop != owner) {
-		outcome = outcomeUnavailable // the request did not reach the handle's current owner
+		outcome = forwardOutcomeUnavailable // the request did not reach the handle's current owner
 	}
-	if outcome != outcomeRelayed {
+	if outcome != forwardOutcomeRelayed {
 		err = fmt.Errorf("%s responded with %d: %s", hop, reply.Status, reply.Body)
 	}
 	return reply, outcome, err

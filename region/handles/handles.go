@@ -53,18 +53,18 @@ type Positions interface {
 	WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitAppliedBy waits until each of the given regions has applied the version vector v or is unreachable.
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
-	// CanSettle reports whether this region is currently able to commit or abort the handle reservations of an atomic
+	// CanResolveReservations reports whether this region is currently able to commit or abort the handle reservations of an atomic
 	// batch.
-	CanSettle() bool
+	CanResolveReservations() bool
 	// FullyRemoved reports whether the region was removed, and every surviving entry of its logs is applied here.
 	FullyRemoved(region string) bool
-	NumRegistered() int
+	NumRegisteredPeers() int
 	// RoutesTo returns the next hops for a request to the region: the region itself, and peers that can forward to it.
 	RoutesTo(region string) []string
 	// WhyCannotOwnHandles returns why this region must not act as the owner of handles now, or "" if it may.
 	WhyCannotOwnHandles() string
-	// PeersWithout lists the regions whose build lacks a feature.
-	PeersWithout(than region.FeatureCheck) []string
+	// PeersWithoutFeature lists the regions whose build lacks a feature.
+	PeersWithoutFeature(than region.FeatureCheck) []string
 	// Isolated reports whether no peer is reachable that could replicate a claim or release of a handle.
 	Isolated() bool
 	// TopologyMismatch describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
@@ -173,9 +173,9 @@ func (h *Handles) Get(ctx context.Context, name string, peers AckOptions) (regio
 
 // checkOwnershipPolicyUnchanged fails a request that began under fixed owners over a second ago, if leaders are now
 // elected. Such a request holds no lease, so another region may own its handle by now.
-func (h *Handles) checkOwnershipPolicyUnchanged(began ownershipPolicy, at time.Time) error {
+func (h *Handles) checkOwnershipPolicyUnchanged(policyAtStart ownershipPolicy, at time.Time) error {
 	_, now := h.policy().(electedOwnerPolicy)
-	if _, then := began.(fixedOwnerPolicy); then && now && time.Since(at) > time.Second {
+	if _, then := policyAtStart.(fixedOwnerPolicy); then && now && time.Since(at) > time.Second {
 		return ErrNotAcknowledged
 	}
 	return nil

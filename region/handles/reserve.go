@@ -52,8 +52,8 @@ const (
 )
 
 // reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
-func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names []*batchHandle, wait time.Duration) {
-	policy, owned := h.policy(), map[string][]*batchHandle{}
+func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names []*handleInBatch, wait time.Duration) {
+	policy, owned := h.policy(), map[string][]*handleInBatch{}
 	for _, n := range names {
 		n.ownerRegion = policy.owner(n.Name)
 		owned[n.ownerRegion] = append(owned[n.ownerRegion], n)
@@ -76,7 +76,7 @@ func (h *Handles) reserveAtOwners(ctx context.Context, id region.BatchID, names 
 	asking.Wait()
 }
 
-func (n *batchHandle) setResult(a ReserveResult) {
+func (n *handleInBatch) setResult(a ReserveResult) {
 	switch n.ReserveResult = a; a.Outcome {
 	case Reserved, Taken, Free:
 	case Erased:

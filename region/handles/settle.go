@@ -31,7 +31,7 @@ const (
 )
 
 // retryWhileReserved calls op until no batch's reservation blocks it, and resolves each reservation that does. An
-// unresolvable reservation is returned as the error. After reservationSettleTimeout it returns region.ErrContended.
+// unresolvable reservation is returned as the error. After reservationSettleTimeout it returns region.ErrHandleContended.
 func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op func(ownershipPolicy) (region.Result, error)) (region.Result, error) {
 	for until, again := time.Now().Add(reservationSettleTimeout), false; ; again = true {
 		policy, begun := h.policy(), time.Now()
@@ -45,7 +45,7 @@ func (h *Handles) retryWhileReserved(ctx context.Context, by region.BatchID, op 
 		cancel()
 		switch {
 		case time.Now().After(until) && (err == nil || again):
-			return region.Result{}, region.ErrContended
+			return region.Result{}, region.ErrHandleContended
 		case err != nil:
 			return region.Result{}, reservation
 		}

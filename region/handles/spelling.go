@@ -8,7 +8,7 @@ import (
 
 // allPeersNormalizeNames reports whether every peer runs a build that treats all spellings of a handle as one name.
 func (h *Handles) allPeersNormalizeNames() bool {
-	return len(h.deps.Positions.PeersWithout(region.NormalizesHandleNames)) == 0
+	return len(h.deps.Positions.PeersWithoutFeature(region.NormalizesHandleNames)) == 0
 }
 
 // StoredSpelling returns the spelling under which a handle is stored, which also determines its owner (I10). Normally this is

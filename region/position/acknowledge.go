@@ -31,16 +31,16 @@ type reportRoundID struct {
 
 func reportRoundOf(r region.Report) reportRoundID { return reportRoundID{r.Instance, r.FreshnessRound} }
 
-// mayAcknowledgeRound reports whether this region may acknowledge the latest request of peer p for fresh status reports. It
+// mayAcknowledgeReportRound reports whether this region may acknowledge the latest request of peer p for fresh status reports. It
 // may once all entries received before that request are stored or refused.
-func (v View) mayAcknowledgeRound(p *peer) bool {
-	return v.deliveries.allEndedUpTo(p.numDeliveriesBeforeRound)
+func (v View) mayAcknowledgeReportRound(p *peer) bool {
+	return v.deliveries.allEndedUpTo(p.deliveryCountAtReportRequest)
 }
 
 // owesAcknowledgement reports whether a peer is waiting for a status report that this region can send now.
 func (v View) owesAcknowledgement() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
-		return !p.lastSeen.IsZero() && (p.acknowledgedRound != reportRoundOf(p.lastReport) && v.mayAcknowledgeRound(p) || p.echoedProbe != p.lastReport.LeadershipProbe)
+		return !p.lastSeen.IsZero() && (p.lastAcknowledgedReportRound != reportRoundOf(p.lastReport) && v.mayAcknowledgeReportRound(p) || p.lastEchoedProbeID != p.lastReport.LeadershipProbe)
 	})
 }
 
@@ -52,11 +52,11 @@ func (v View) allAcknowledgedEachOther(peers []*peer) bool {
 		if q.lastSeen.IsZero() {
 			continue
 		}
-		if !v.mayAcknowledgeRound(q) || !v.acknowledgedBy(q) || !v.sameTopology(q) {
+		if !v.mayAcknowledgeReportRound(q) || !v.acknowledgedBy(q) || !v.sameTopology(q) {
 			return false
 		}
 		for _, p := range peers {
-			if p != q && !v.hasAcknowledgedRound(p, q) {
+			if p != q && !v.hasAcknowledgedReportRound(p, q) {
 				return false
 			}
 		}
@@ -66,7 +66,7 @@ func (v View) allAcknowledgedEachOther(peers []*peer) bool {
 
 // hasAcknowledgedReportRound reports whether peer p has responded to peer q's latest request for status reports. No
 // response is needed if q has never reached p, and is unreachable from here too.
-func (v View) hasAcknowledgedRound(p, q *peer) bool {
+func (v View) hasAcknowledgedReportRound(p, q *peer) bool {
 	echo, received := p.lastReport.Echoes[q.name]
 	if !received {
 		return !v.reachable(q)

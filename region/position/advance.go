@@ -19,7 +19,7 @@ func (t *Tracker) RecordCommit(l *LocalState) {
 	if w := l.World.Digest; w != "" && w != t.membership.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
 		// topology.yaml has changed since this database was last used, so other regions may have granted handles
 		// meanwhile. A database that has recorded no topology counts as unchanged.
-		t.membership.mayLackHandleDecisions = true
+		t.membership.mayLackClaimsOrReleases = true
 	}
 	t.reportNow = t.reportNow || !l.MayDelayReport && (t.local == nil || remoteLogsAdvanced(t.local, l))
 	lacks := t.local != nil && databaseLostData(t.local, l)
@@ -83,18 +83,18 @@ func (t *Tracker) SetWriterError(err error) {
 func errorOnOneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
 
 // SetFirstRetained sets the first entry of each log that this region can serve to peers.
-func (t *Tracker) SetFirstRetained(floors crdt.Vector) {
+func (t *Tracker) SetFirstRetained(firstRetained crdt.Vector) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.firstRetained = floors
+	t.firstRetained = firstRetained
 }
 
 // MarkStreamReplayed records that the entries of earlier epochs were copied from the region's stream back into its
 // database. If complete is false, some entries are unavailable for now, and the region may serve without them.
-func (t *Tracker) MarkStreamReplayed(own crdt.Origin, complete bool) {
+func (t *Tracker) MarkStreamReplayed(currentLog crdt.Origin, complete bool) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.stepRecovery(recovery.DataInput{Event: recovery.StreamReplayed, Replay: recovery.StreamReplayProgress{CurrentLog: own, Complete: complete}})
+	t.stepRecovery(recovery.DataInput{Event: recovery.StreamReplayed, Replay: recovery.StreamReplayProgress{CurrentLog: currentLog, Complete: complete}})
 	t.updateAllReadySince(t.lockedView())
 	t.wakeWaiters()
 }

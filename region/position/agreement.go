@@ -14,11 +14,11 @@ import (
 // Regions with different files could assign a handle to two owners, or to an owner that lacks the claims granted by its
 // predecessor.
 type membershipState struct {
-	world                  region.World // the membership in this region's topology.yaml
-	changedAt              time.Time
-	previousWorld          region.World // the membership before the last change, or zero if there was none
-	mayLackHandleDecisions bool         // whether handle claims or releases made under another topology.yaml may be missing here
-	handoverTarget         crdt.Vector  // log positions to apply to get the missing handle claims; nil until enough peers have reported
+	world                   region.World // the membership in this region's topology.yaml
+	changedAt               time.Time
+	previousWorld           region.World // the membership before the last change, or zero if there was none
+	mayLackClaimsOrReleases bool         // whether handle claims or releases made under another topology.yaml may be missing here
+	handoverCatchUpTarget   crdt.Vector  // log positions to apply to get the missing handle claims; nil until enough peers have reported
 }
 
 // World returns the membership in this region's topology.yaml.
@@ -114,13 +114,13 @@ func (v View) whyCannotOwnHandles() string {
 		return "the database is not open"
 	case disagreement != "":
 		return disagreement
-	case v.peersMayHaveTakenOver():
+	case v.handlesMayHaveNewOwners():
 		return "no other region is reachable, and the others may have another topology.yaml"
 	case !v.HasAllOwnHandleWrites():
 		return "a peer may know of decisions that this region's database lacks"
-	case v.membership.mayLackHandleDecisions && len(v.peersWithUnseenClaims()) > 0:
+	case v.membership.mayLackClaimsOrReleases && len(v.peersWithUnseenClaims()) > 0:
 		return fmt.Sprintf("topology.yaml has changed, and %s may know of decisions from before", strings.Join(v.peersWithUnseenClaims(), " or "))
-	case v.membership.mayLackHandleDecisions:
+	case v.membership.mayLackClaimsOrReleases:
 		return "topology.yaml has changed, and decisions from before are still being applied"
 	}
 	return ""
@@ -128,7 +128,7 @@ func (v View) whyCannotOwnHandles() string {
 
 // handlesMayHaveNewOwners reports whether this region is cut off from all peers, and has at least two. Two peers can
 // take over its handles (unique names), because a claim needs only two copies.
-func (v View) peersMayHaveTakenOver() bool { return len(v.peers) > 1 && v.Isolated() }
+func (v View) handlesMayHaveNewOwners() bool { return len(v.peers) > 1 && v.Isolated() }
 
 // Isolated reports whether the region has registered peers, but none of them is both reporting and using the same
 // topology.yaml. No peer could then replicate a claim of a handle.
@@ -143,7 +143,7 @@ func (v View) MembershipToStore() region.World {
 	if !v.leavingSince.IsZero() {
 		return v.membershipAfterLeaving
 	}
-	if v.local == nil || v.membership.mayLackHandleDecisions || v.TopologyMismatch() != "" {
+	if v.local == nil || v.membership.mayLackClaimsOrReleases || v.TopologyMismatch() != "" {
 		return region.World{}
 	}
 	return v.membership.world

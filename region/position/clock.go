@@ -37,11 +37,11 @@ func (c *peerClock) updateEstimate(r region.Report, self string, received time.T
 }
 
 // offsetFrom returns how far the peer's clock was ahead of otherClock at the given instant, or 0 if unknown.
-func (c *peerClock) offsetFrom(now, at time.Time) time.Duration {
+func (c *peerClock) offsetFrom(otherClock, at time.Time) time.Duration {
 	if c.estimatedAt.IsZero() {
 		return 0
 	}
-	return c.estimatedTime.Add(at.Sub(c.estimatedAt)).Sub(now)
+	return c.estimatedTime.Add(at.Sub(c.estimatedAt)).Sub(otherClock)
 }
 
 func (v View) clockOffset(p *peer) time.Duration {

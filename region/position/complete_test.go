@@ -16,7 +16,7 @@ const underWay = position.ReportTimeout + 10*time.Millisecond
 
 func wantUntil(t *testing.T, when string, tracker *position.Tracker, name string, want time.Time) {
 	t.Helper()
-	if got, has := tracker.View().Completeness().CompleteUntil[name]; !has || !got.Equal(want) {
+	if got, has := tracker.View().WriteWatermarks().CompleteUntil[name]; !has || !got.Equal(want) {
 		t.Errorf("%s, the writes of %s are in until %s (%t), want %s", when, name, got, has, want)
 	}
 }

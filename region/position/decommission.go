@@ -33,8 +33,8 @@ func (v View) decommissioningRegions() (names []string) {
 	return names
 }
 
-// logStillBeingRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
-func (v View) logStillBeingRead(name string) bool {
+// removedRegionLogStillBeingRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
+func (v View) removedRegionLogStillBeingRead(name string) bool {
 	reads := func(p *peer) bool { return v.isReporting(p) && slices.Contains(p.lastReport.Decommissioning, name) }
 	return slices.Contains(v.decommissioningRegions(), name) || slices.ContainsFunc(v.peers, reads)
 }
@@ -42,7 +42,7 @@ func (v View) logStillBeingRead(name string) bool {
 // FullyRemoved reports whether the named region's removal is complete. No region lists it or reads its log any more,
 // and all of its surviving entries are applied here.
 func (v View) FullyRemoved(name string) bool {
-	if v.local == nil || name == v.self || v.peer(name) != nil || v.logStillBeingRead(name) || v.registeredPeerMissing() {
+	if v.local == nil || name == v.self || v.peer(name) != nil || v.removedRegionLogStillBeingRead(name) || v.registeredPeerMissing() {
 		return false
 	}
 	stored := v.storedByPeers()

@@ -15,7 +15,7 @@ func (v View) snapshotPostponed() bool { return v.monotonicNow.Before(v.dataReco
 // must keep serving, so regions that need a snapshot take turns in name order.
 //
 // The exception is when all reachable peers are leaving. They wait for this region, so waiting for them would deadlock.
-func (v View) mayStopServing() bool {
+func (v View) mayStopServingForSnapshot() bool {
 	reachable := v.peersWhere(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.lastReport.Leaving })
 	for _, p := range reachable {
@@ -32,7 +32,7 @@ func (v View) mayStopServing() bool {
 
 // findLogGap looks for an entry that is missing here and that no reachable peer still has in its log.
 func (v View) findLogGap() recovery.LogGap {
-	unstored := v.storedOnlyByPeers()
+	unstored := v.positionsWherePeersAreAhead()
 	if len(unstored) == 0 {
 		return recovery.LogGap{}
 	}
@@ -52,7 +52,7 @@ func (v View) findLogGap() recovery.LogGap {
 // first, and then the nearest. A peer that needs a snapshot itself qualifies, because two regions may each lack the
 // other's log.
 func (v View) snapshotDonors() []string {
-	eligible := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.hasMissingEntries(p) })
+	eligible := v.peersWhere(func(p *peer) bool { return v.reachable(p) && v.peerCanFillLogGap(p) })
 	slices.SortStableFunc(eligible, func(a, b *peer) int {
 		switch {
 		case a.lastReport.Ready == b.lastReport.Ready:
@@ -66,8 +66,8 @@ func (v View) snapshotDonors() []string {
 	return peerNames(eligible)
 }
 
-// hasMissingEntries reports whether a snapshot of p contains the entries that are missing here.
-func (v View) hasMissingEntries(p *peer) bool {
+// peerCanFillLogGap reports whether a snapshot of p contains the entries that are missing here.
+func (v View) peerCanFillLogGap(p *peer) bool {
 	if at := v.dataRecovery.Gap.FirstMissing; at.Seq > 0 {
 		return p.lastReport.Stored[at.Origin] >= at.Seq
 	}

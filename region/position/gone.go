@@ -32,7 +32,7 @@ func (v View) knowsRegion(name string) bool {
 //
 // A region missing from the local topology.yaml could also be new. So the peers must have the same file, and must never
 // have received a report from that region.
-func (v View) permanentlyGone(name string) bool {
+func (v View) regionPermanentlyGone(name string) bool {
 	p := v.peer(name)
 	if name == v.self || !v.knowsRegion(name) || v.registeredPeerMissing() || p != nil && (p.registeredForRetention || v.reachable(p)) {
 		return false
@@ -53,10 +53,10 @@ func (v View) LogEnded(log crdt.Origin) bool {
 	now := v.currentLog(log.Region).Epoch
 	// The log's epoch is higher than the one that its region now reports. The region must have begun that epoch while
 	// isolated, and then lost its database.
-	if log.Epoch > now && now > 0 && v.allReadyLongEnough() {
+	if log.Epoch > now && now > 0 && v.allReadyForEntryLossTimeout() {
 		return true
 	}
-	return log.Epoch < now || v.permanentlyGone(log.Region)
+	return log.Epoch < now || v.regionPermanentlyGone(log.Region)
 }
 
 // currentLog returns the log that the named region last reported as its own, or zero if it has not reported.
@@ -93,8 +93,8 @@ const entryLossTimeout = 2 * ReportTimeout
 // LastRecoverableSeq caps seq at the last entry of log that is not permanently lost. An entry is lost if no region
 // stores it, and its log has ended and is no longer read. All regions must also have been ready for entryLossTimeout.
 // learnedAt is when the caller learned of entry seq.
-func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, since time.Time) uint64 {
-	if !v.LogEnded(log) || v.logStillBeingRead(log.Region) || !v.allReadyLongEnough() || v.mayReferToUnreportedEpoch(crdt.Vector{log: seq}, since) {
+func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, learnedAt time.Time) uint64 {
+	if !v.LogEnded(log) || v.removedRegionLogStillBeingRead(log.Region) || !v.allReadyForEntryLossTimeout() || v.mayReferToUnreportedEpoch(crdt.Vector{log: seq}, learnedAt) {
 		return seq
 	}
 	return min(seq, max(v.local.Stored[log], v.storedByPeers()[log]))
@@ -102,14 +102,14 @@ func (v View) LastRecoverableSeq(log crdt.Origin, seq uint64, since time.Time) u
 
 // mayReferToUnreportedEpoch reports whether vec names an epoch that a peer may have begun after its last status report.
 // The entries of such an epoch appear in no report yet, but must not be treated as lost.
-func (v View) mayReferToUnreportedEpoch(vec crdt.Vector, since time.Time) bool {
+func (v View) mayReferToUnreportedEpoch(vec crdt.Vector, receivedAt time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
-		return v.isReporting(p) && lastEpoch(p.name, vec) > p.lastReport.Origin.Epoch && p.reportMadeAfter.Before(since)
+		return v.isReporting(p) && lastEpoch(p.name, vec) > p.lastReport.Origin.Epoch && p.lastReportCreatedAfter.Before(receivedAt)
 	})
 }
 
-// allReadyLongEnough reports whether all regions have been reachable and ready for entryLossTimeout.
-func (v View) allReadyLongEnough() bool {
+// allReadyForEntryLossTimeout reports whether all regions have been reachable and ready for entryLossTimeout.
+func (v View) allReadyForEntryLossTimeout() bool {
 	return !v.allReadySince.IsZero() && v.monotonicNow.Sub(v.allReadySince) >= entryLossTimeout && v.allRegionsReady()
 }
 

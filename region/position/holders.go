@@ -25,7 +25,7 @@ func (v View) LogsToRelay(relayAfter time.Duration) []RelayRequest {
 		return nil
 	}
 	var wanted []RelayRequest
-	for _, origin := range v.storedOnlyByPeers().Origins() {
+	for _, origin := range v.positionsWherePeersAreAhead().Origins() {
 		next := v.local.Stored[origin] + 1
 		if origin == v.local.Origin || !v.needsRelay(origin, next, relayAfter) {
 			continue
@@ -49,7 +49,7 @@ func (v View) storedByPeers() crdt.Vector {
 }
 
 // positionsWherePeersAreAhead returns the reachable peers' highest stored positions that exceed this region's, or nil.
-func (v View) storedOnlyByPeers() (vec crdt.Vector) {
+func (v View) positionsWherePeersAreAhead() (vec crdt.Vector) {
 	for _, p := range v.peers {
 		if !v.reachable(p) {
 			continue
@@ -84,17 +84,17 @@ func (v View) capAtAvailableEntries(target crdt.Vector) crdt.Vector {
 }
 
 // needsRelay reports whether entry nextSeq must be fetched from a third region, because its author will not send it.
-func (v View) needsRelay(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
+func (v View) needsRelay(log crdt.Origin, nextSeq uint64, relayAfter time.Duration) bool {
 	p := v.peer(log.Region)
 	switch {
 	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
-	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.earlyRelayTarget[log] >= next && v.sinceReport(p) >= FailoverTimeout):
+	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.positionsToRelayUrgently[log] >= nextSeq && v.sinceReport(p) >= FailoverTimeout):
 		return true
 	case p.lastSeen.IsZero():
 		return false
 	default:
-		return p.lastReport.Origin != log || p.lastReport.FirstRetained[log] > next
+		return p.lastReport.Origin != log || p.lastReport.FirstRetained[log] > nextSeq
 	}
 }
 

@@ -10,16 +10,16 @@ import (
 // after a restore from a backup: the database may still hold data that the other regions have deleted, and whose
 // tombstones they have already garbage-collected.
 type initialSync struct {
-	// withReadyPeer tracks catching up with any peer that serves clients. Until that is done, the region must not edit
+	// catchUpWithReadyPeer tracks catching up with any peer that serves clients. Until that is done, the region must not edit
 	// collaborative texts (package text).
-	withReadyPeer catchUpProgress
-	// withSyncedPeer tracks catching up with a serving peer that has finished its own initial sync. Catching up with all
+	catchUpWithReadyPeer catchUpProgress
+	// catchUpWithSyncedPeer tracks catching up with a serving peer that has finished its own initial sync. Catching up with all
 	// peers also counts.
-	withSyncedPeer catchUpProgress
+	catchUpWithSyncedPeer catchUpProgress
 }
 
 func (m initialSync) clone() initialSync {
-	m.withReadyPeer.targetsByPeer, m.withSyncedPeer.targetsByPeer = maps.Clone(m.withReadyPeer.targetsByPeer), maps.Clone(m.withSyncedPeer.targetsByPeer)
+	m.catchUpWithReadyPeer.targetsByPeer, m.catchUpWithSyncedPeer.targetsByPeer = maps.Clone(m.catchUpWithReadyPeer.targetsByPeer), maps.Clone(m.catchUpWithSyncedPeer.targetsByPeer)
 	return m
 }
 
@@ -56,9 +56,11 @@ func (v View) InitialSyncDone() bool {
 // CaughtUpWithReadyPeer reports whether the region has reached the positions of a ready peer since its database was
 // opened. It is always true in a world of one region.
 func (v View) CaughtUpWithReadyPeer() bool {
-	return v.CaughtUpSinceOpen() || v.initialSync.withReadyPeer.done
+	return v.CaughtUpSinceOpen() || v.initialSync.catchUpWithReadyPeer.done
 }
 
 // CaughtUpSinceOpen reports whether the region has caught up with its peers since its database was opened. Unlike
 // InitialSyncDone, it does not trust stored state, which is wrong after an undetected restore.
-func (v View) CaughtUpSinceOpen() bool { return len(v.peers) == 0 || v.initialSync.withSyncedPeer.done }
+func (v View) CaughtUpSinceOpen() bool {
+	return len(v.peers) == 0 || v.initialSync.catchUpWithSyncedPeer.done
+}

@@ -33,8 +33,8 @@ func (t *Tracker) SetMembership(w region.World) {
 	if t.local != nil {
 		former = t.lockedView().membershipToReport()
 	}
-	t.membership = membershipState{world: w, changedAt: time.Now(), previousWorld: former, mayLackHandleDecisions: t.local != nil && w.Digest != t.membership.world.Digest}
-	t.setPins(t.pins.honouredPins)
+	t.membership = membershipState{world: w, changedAt: time.Now(), previousWorld: former, mayLackClaimsOrReleases: t.local != nil && w.Digest != t.membership.world.Digest}
+	t.setPins(t.pins.enforcedPins)
 	t.updateDerivedState()
 	t.broadcastStatusChange()
 }
@@ -112,7 +112,7 @@ func (t *Tracker) WhyCannotOwnHandles() string {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	v := t.lockedView()
-	t.updateHandleHandover(v) // A peer may have timed out since the last update.
+	t.updateOwnershipHandover(v) // A peer may have timed out since the last update.
 	return v.whyCannotOwnHandles()
 }
 
@@ -128,29 +128,29 @@ func (t *Tracker) BeginLeaving(remaining region.World) {
 // WaitLogsHandedOver waits until a leaving region can exit without losing data. The region stops storing new entries,
 // and waits until the registered peers in remainingRegions have all of its entries. If ctx ends first, it resumes
 // storing entries, which another membership change may need.
-func (t *Tracker) WaitLogsHandedOver(ctx context.Context, stay []string) error {
+func (t *Tracker) WaitLogsHandedOver(ctx context.Context, remainingRegions []string) error {
 	err := t.probePeersUntil(ctx, func() bool {
 		t.sharedState.Store(nil) // This callback modifies the tracker's state, so discard the copy cached for Views.
 		switch {
 		case t.local == nil:
 			return false
 		case t.local.OwnLogState.StreamUnchecked() || t.local.OwnLogState.RollbackDetected() || t.lockedView().streamReplayPending(): // The region may have writes that its database lacks.
-			t.stoppedStoringAt = time.Time{}
+			t.stoppedStoringEntriesAt = time.Time{}
 			return false
-		case t.stoppedStoringAt.IsZero():
-			t.stoppedStoringAt = time.Now()
+		case t.stoppedStoringEntriesAt.IsZero():
+			t.stoppedStoringEntriesAt = time.Now()
 		}
 		// Wait until the writer has noticed that it must store no more entries, and has saved the new membership.
-		if !t.lastWriterHeartbeat.After(t.stoppedStoringAt) || t.local.World.Digest != t.membershipAfterLeaving.Digest {
+		if !t.lastWriterHeartbeat.After(t.stoppedStoringEntriesAt) || t.local.World.Digest != t.membershipAfterLeaving.Digest {
 			return false
 		}
-		successors := t.peersWhere(func(p *peer) bool { return p.registeredForRetention && slices.Contains(stay, p.name) })
+		successors := t.peersWhere(func(p *peer) bool { return p.registeredForRetention && slices.Contains(remainingRegions, p.name) })
 		return len(successors) > 0 && !slices.ContainsFunc(successors, func(p *peer) bool { return p.lastSeen.IsZero() || !t.lockedView().peerStores(p, t.local.Stored) })
 	})
 	if err != nil {
 		t.lockForUpdate()
 		defer t.mu.Unlock()
-		t.stoppedStoringAt = time.Time{}
+		t.stoppedStoringEntriesAt = time.Time{}
 		t.wakeWaiters()
 	}
 	return err

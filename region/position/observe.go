@@ -26,14 +26,14 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	if restarted || !v.reachable(p) {
 		t.allReadySince = time.Time{}
 	}
-	if restarted && !p.lastSeen.IsZero() && v.peersMayHaveTakenOver() {
-		t.membership.mayLackHandleDecisions = true // The peers may have used another topology.yaml during the partition.
+	if restarted && !p.lastSeen.IsZero() && v.handlesMayHaveNewOwners() {
+		t.membership.mayLackClaimsOrReleases = true // The peers may have used another topology.yaml during the partition.
 	}
 	if t.statusDiffers(&p.lastReport, &r) {
 		defer t.broadcastStatusChange()
 	}
 	if reportRoundOf(r) != reportRoundOf(p.lastReport) || p.lastSeen.IsZero() {
-		p.numDeliveriesBeforeRound = t.deliveries.numBegun
+		p.deliveryCountAtReportRequest = t.deliveries.numBegun
 	}
 	if restarted {
 		p.epochBeforeRestart = lastEpoch(p.name, p.stored)
@@ -44,7 +44,7 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	p.recordReport(r)
 	t.learnPins(r.Pins, p.name)
 	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.regionClockNow) { // A send time in the future means that this region's clock was set back.
-		p.reportMadeAfter = v.monotonicNow.Add(sent.Sub(v.regionClockNow))
+		p.lastReportCreatedAfter = v.monotonicNow.Add(sent.Sub(v.regionClockNow))
 	}
 	if t.local != nil {
 		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
@@ -52,7 +52,7 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	}
 	p.clock.updateEstimate(r, t.self, t.now())
 	if v.sameTopology(p) {
-		p.stability.recordReport(r, v.coversWritesBegunBefore(p), coversStampsBefore(r, t.self))
+		p.stability.recordReport(r, v.reportWriteStartWatermark(p), reportTimestampWatermark(r, t.self))
 	}
 	t.updateDerivedState()
 }
@@ -66,14 +66,14 @@ func (t *Tracker) statusDiffers(was, is *region.Report) bool {
 }
 
 // reportedBallots returns the promised, the accepted and the proposed ballot of r.
-func reportedBallots(r *region.Report) (named [3]region.Ballot) {
+func reportedBallots(r *region.Report) (ballots [3]region.Ballot) {
 	if r.Vote != nil {
-		named[0], named[1] = r.Vote.Promised, r.Vote.Accepted
+		ballots[0], ballots[1] = r.Vote.Promised, r.Vote.Accepted
 	}
 	if r.Proposal != nil {
-		named[2] = r.Proposal.Ballot
+		ballots[2] = r.Proposal.Ballot
 	}
-	return named
+	return ballots
 }
 
 // acknowledgedSeq returns how much of this region's log a peer stores according to its report r. It returns 0 if the

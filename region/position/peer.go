@@ -18,11 +18,11 @@ type peer struct {
 	epochBeforeRestart uint32
 	// deliveryCountAtReportRequest is how many batches of entries had arrived when the peer last requested a status
 	// report. The response waits until those batches are stored or refused.
-	numDeliveriesBeforeRound uint64
-	// acknowledgedRound identifies the peer's last request for fresh status reports that this region has acknowledged.
-	acknowledgedRound reportRoundID
-	// echoedProbe is the number of the peer's last probe (ping) to which this region has responded.
-	echoedProbe uint64
+	deliveryCountAtReportRequest uint64
+	// lastAcknowledgedReportRound identifies the peer's last request for fresh status reports that this region has acknowledged.
+	lastAcknowledgedReportRound reportRoundID
+	// lastEchoedProbeID is the number of the peer's last probe (ping) to which this region has responded.
+	lastEchoedProbeID uint64
 	// highestPromisedBallot is the highest Paxos promise that the peer has ever reported. It is sent back to the peer
 	// if the peer loses that promise, as in a database restore.
 	highestPromisedBallot region.Ballot
@@ -36,7 +36,7 @@ type peer struct {
 	lastReported time.Time
 	lastReport   region.Report
 	// lastReportCreatedAfter is the earliest local time at which the peer can have created its last status report.
-	reportMadeAfter time.Time
+	lastReportCreatedAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
 	// no harm. They are reset when the peer restarts or loses entries.
 	stored      crdt.Vector

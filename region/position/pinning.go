@@ -14,7 +14,7 @@ import (
 //
 // Views share the maps, so the maps are replaced and never modified.
 type pinState struct {
-	honouredPins      region.Pins // all key-prefix pins that the region enforces; of two conflicting pins, the earlier wins
+	enforcedPins      region.Pins // all key-prefix pins that the region enforces; of two conflicting pins, the earlier wins
 	pinsNotInTopology region.Pins // the key-prefix pins that are still enforced although topology.yaml does not list them
 	pinnedHere        region.Pins // the key prefixes pinned to this region, under which its database may have records
 	pinsToRemove      region.Pins // the key-prefix pins that the unpin section of topology.yaml asks to remove
@@ -25,7 +25,7 @@ type pinState struct {
 const maxReportedPins = 1000
 
 // Pins returns all pins (key prefixes confined to one region) that this region enforces.
-func (v View) Pins() region.Pins { return v.pins.honouredPins }
+func (v View) Pins() region.Pins { return v.pins.enforcedPins }
 
 // PinsNotInTopology returns the pins (key prefixes confined to one region) that this region enforces although its
 // topology.yaml does not list them.
@@ -44,27 +44,27 @@ func (t *Tracker) SetPinsToRemove(pins region.Pins) {
 }
 
 // RestorePins loads the key-prefix pins that were saved in the database.
-func (t *Tracker) RestorePins(own, remembered region.Pins) {
+func (t *Tracker) RestorePins(pinnedHere, allKnown region.Pins) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.pins.pinnedHere = own
-	t.setPins(remembered.MergeKeepingHomes(t.pins.honouredPins).With(own))
+	t.pins.pinnedHere = pinnedHere
+	t.setPins(allKnown.MergeWithoutMovingKeys(t.pins.enforcedPins).With(pinnedHere))
 }
 
 // learnPins adds the key-prefix pins that a peer has reported, and drops those that have ended. If a pin is being
 // removed, only a report from its home region can add it.
-func (t *Tracker) learnPins(reported region.Pins, from string) {
+func (t *Tracker) learnPins(reported region.Pins, peerName string) {
 	v, added, ends := t.lockedView(), region.Pins{}, false
 	for prefix, home := range reported {
-		if t.pins.honouredPins[prefix] == "" && (!v.IsUnpinRequested(prefix, home) || home == from) {
+		if t.pins.enforcedPins[prefix] == "" && (!v.IsUnpinRequested(prefix, home) || home == peerName) {
 			added[prefix] = home
 		}
 	}
 	for prefix, home := range t.pins.pinsToRemove {
-		ends = ends || t.pins.honouredPins[prefix] == home && v.pinEnded(prefix, home)
+		ends = ends || t.pins.enforcedPins[prefix] == home && v.pinEnded(prefix, home)
 	}
 	if len(added) > 0 || ends {
-		t.setPins(t.pins.honouredPins.MergeKeepingHomes(added))
+		t.setPins(t.pins.enforcedPins.MergeWithoutMovingKeys(added))
 	}
 }
 
@@ -74,7 +74,7 @@ func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.membership.world.Pins
 	pins = maps.Clone(pins)
 	maps.DeleteFunc(pins, t.lockedView().pinEnded)
-	t.pins.honouredPins = pins.MergeKeepingHomes(listed)
+	t.pins.enforcedPins = pins.MergeWithoutMovingKeys(listed)
 	maps.DeleteFunc(pins, func(prefix, home string) bool { _, at := listed.Find(prefix); return at == home })
 	t.pins.pinsNotInTopology = pins
 }
@@ -97,7 +97,7 @@ func (v View) pinEnded(prefix, home string) bool {
 func (v View) pinsToReport() region.Pins {
 	pins, some := v.pins.pinsNotInTopology, region.Pins{}
 	if v.membershipToReport().Digest != v.World().Digest || v.TopologyMismatch() != "" {
-		pins = v.pins.honouredPins
+		pins = v.pins.enforcedPins
 	}
 	for prefix, home := range pins {
 		if some[prefix] = home; len(some) == maxReportedPins {
@@ -107,10 +107,10 @@ func (v View) pinsToReport() region.Pins {
 	return some
 }
 
-// WhyCannotPinYet returns why no key prefix can be pinned to this region yet, or "" if one can. Every peer must have the
+// WhyCannotPinPrefixesYet returns why no key prefix can be pinned to this region yet, or "" if one can. Every peer must have the
 // same topology.yaml, so that the peer refuses new keys with the prefix. The peers' earlier writes must also be applied
 // here.
-func (v View) WhyCannotPinYet() string {
+func (v View) WhyCannotPinPrefixesYet() string {
 	if v.local == nil || v.membershipToReport().Digest != v.membership.world.Digest {
 		return "topology.yaml is being applied"
 	}

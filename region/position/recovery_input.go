@@ -46,7 +46,7 @@ func (v View) describeBacklog(target crdt.Vector) string {
 	target = v.capAtAvailableEntries(target)
 	for _, origin := range target.Origins() {
 		if seq, have := target[origin], v.local.Applied[origin]; have < seq {
-			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.describeTimeToApply(origin, seq-have), v.newerBuildHint(origin.Region))
+			return fmt.Sprintf("%d entries of %s to apply%s%s", seq-have, origin, v.describeTimeToApply(origin, seq-have), v.upgradeHintIfPeerIsNewer(origin.Region))
 		}
 	}
 	return ""

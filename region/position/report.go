@@ -123,13 +123,13 @@ func (t *Tracker) buildReport() region.Report {
 // omits the peer's process ID and round, so that the peer does not take the reported positions as final.
 func (t *Tracker) buildReportEcho(p *peer, now time.Time) region.ReportEcho {
 	e := region.ReportEcho{SentAt: p.lastReport.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.lastReport.LeadershipProbe}
-	p.echoedProbe = e.LeadershipProbe
+	p.lastEchoedProbeID = e.LeadershipProbe
 	if v := p.lastReport.Vote; v == nil || p.highestPromisedBallot.Compare(v.Promised) > 0 {
 		e.Promised = p.highestPromisedBallot
 	}
-	if t.lockedView().mayAcknowledgeRound(p) {
-		p.acknowledgedRound = reportRoundOf(p.lastReport)
-		e.Instance, e.FreshnessRound = p.acknowledgedRound.instance, p.acknowledgedRound.round
+	if t.lockedView().mayAcknowledgeReportRound(p) {
+		p.lastAcknowledgedReportRound = reportRoundOf(p.lastReport)
+		e.Instance, e.FreshnessRound = p.lastAcknowledgedReportRound.instance, p.lastAcknowledgedReportRound.round
 	}
 	return e
 }

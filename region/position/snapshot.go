@@ -12,7 +12,7 @@ func (t *Tracker) WhySnapshotNeeded() (why string, donors []string) {
 	defer t.mu.Unlock()
 	v := t.lockedView()
 	why = t.snapshotReason(v)
-	if why == "" || !t.stoppedStoringAt.IsZero() || t.dataRecovery.ServesDespiteGap(v.databaseEmpty()) && !v.mayStopServing() {
+	if why == "" || !t.stoppedStoringEntriesAt.IsZero() || t.dataRecovery.ServesWhileNeedingSnapshot(v.databaseEmpty()) && !v.mayStopServingForSnapshot() {
 		return why, nil
 	}
 	return why, v.snapshotDonors()

@@ -20,17 +20,17 @@ type causalStability struct {
 	stableApplied  crdt.Vector     // the positions that are causally stable with respect to this peer
 
 	// Each watermark is a local time. The pending or stable report includes every write that the peer began before it.
-	pendingWritesBegunBefore, stableWritesBegunBefore time.Time
+	pendingWriteStartWatermark, stableWriteStartWatermark time.Time
 	// Each watermark is a write timestamp. The pending or stable report includes all of the peer's older writes.
-	pendingStampsBefore, stableStampsBefore time.Time
+	pendingTimestampWatermark, stableTimestampWatermark time.Time
 }
 
 // recordReport makes the peer's status report r the next candidate for causal stability, unless there already is a
 // candidate. If each new report replaced the candidate, none would ever become stable under load.
-func (s *causalStability) recordReport(r region.Report, begunBefore, until time.Time) {
+func (s *causalStability) recordReport(r region.Report, writeStartWatermark, timestampWatermark time.Time) {
 	if s.pendingApplied == nil && r.Ready && !r.ReplayingOwnStream {
 		s.pendingApplied, s.pendingLogHead = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
-		s.pendingWritesBegunBefore, s.pendingStampsBefore = begunBefore, until
+		s.pendingWriteStartWatermark, s.pendingTimestampWatermark = writeStartWatermark, timestampWatermark
 	}
 }
 
@@ -63,10 +63,10 @@ func (v View) AllPeersReporting() bool { return len(v.peersWhere(v.isReporting))
 func (v View) AllWritesAppliedUntil() time.Time {
 	var age time.Duration
 	for _, p := range v.peers {
-		if p.stability.stableWritesBegunBefore.IsZero() {
+		if p.stability.stableWriteStartWatermark.IsZero() {
 			return time.Time{}
 		}
-		age = max(age, v.monotonicNow.Sub(p.stability.stableWritesBegunBefore))
+		age = max(age, v.monotonicNow.Sub(p.stability.stableWriteStartWatermark))
 	}
 	return v.MedianClockTime().Add(-age)
 }

@@ -10,7 +10,7 @@ import (
 func (t *Tracker) updateDerivedState() {
 	v := t.lockedView()
 	t.updateAllReadySince(v)
-	t.updateHandleHandover(v)
+	t.updateOwnershipHandover(v)
 	t.updateStability(v)
 	t.updateRates(v)
 	t.updateInitialSync(v)
@@ -29,23 +29,23 @@ func (t *Tracker) updateAllReadySince(v View) {
 
 // updateOwnershipHandover checks whether the region has applied all handle claims and releases from before a topology
 // change. Each has two copies, so one unreachable peer need not be waited for.
-func (t *Tracker) updateHandleHandover(v View) {
+func (t *Tracker) updateOwnershipHandover(v View) {
 	a := &t.membership
-	if !a.mayLackHandleDecisions || t.local == nil {
+	if !a.mayLackClaimsOrReleases || t.local == nil {
 		return
 	}
 	if len(v.peersWithUnseenClaims()) > 0 {
-		a.handoverTarget = nil
+		a.handoverCatchUpTarget = nil
 		return
 	}
-	if a.handoverTarget == nil {
-		a.handoverTarget = t.local.Stored.Clone()
+	if a.handoverCatchUpTarget == nil {
+		a.handoverCatchUpTarget = t.local.Stored.Clone()
 		for _, p := range t.peersWhere(v.inContactWithSameTopology) {
-			a.handoverTarget.Join(p.lastReport.Stored)
+			a.handoverCatchUpTarget.Join(p.lastReport.Stored)
 		}
 	}
-	if t.local.Applied.Covers(a.handoverTarget) {
-		a.mayLackHandleDecisions, a.handoverTarget = false, nil
+	if t.local.Applied.Covers(a.handoverCatchUpTarget) {
+		a.mayLackClaimsOrReleases, a.handoverCatchUpTarget = false, nil
 	}
 }
 
@@ -57,7 +57,7 @@ func (t *Tracker) updateStability(v View) {
 	}
 	for _, p := range t.peers {
 		if s := &p.stability; s.pendingApplied != nil && t.local.Applied[s.pendingLogHead.Origin] >= s.pendingLogHead.Seq {
-			s.stableApplied, s.stableWritesBegunBefore, s.stableStampsBefore, s.pendingApplied = s.pendingApplied, s.pendingWritesBegunBefore, s.pendingStampsBefore, nil
+			s.stableApplied, s.stableWriteStartWatermark, s.stableTimestampWatermark, s.pendingApplied = s.pendingApplied, s.pendingWriteStartWatermark, s.pendingTimestampWatermark, nil
 		}
 	}
 }
@@ -82,19 +82,19 @@ func (t *Tracker) updateRates(v View) {
 // together, because none has caught up then.
 func (t *Tracker) updateInitialSync(v View) {
 	m := &t.initialSync
-	if m.withReadyPeer.done && m.withSyncedPeer.done || t.local == nil {
+	if m.catchUpWithReadyPeer.done && m.catchUpWithSyncedPeer.done || t.local == nil {
 		return
 	}
 	acknowledging, all := t.peersWhere(func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }), crdt.Vector{}
 	for _, p := range acknowledging {
 		if all.Join(p.lastReport.Applied); p.lastReport.Ready {
-			m.withReadyPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
+			m.catchUpWithReadyPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
 		}
 		if p.lastReport.Ready && !p.lastReport.MayLackDeletions {
-			m.withSyncedPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
+			m.catchUpWithSyncedPeer.update(p.name, p.lastReport.Applied, t.local.Applied)
 		}
 	}
 	if len(acknowledging) == len(t.peers) {
-		m.withSyncedPeer.update("", all, t.local.Applied)
+		m.catchUpWithSyncedPeer.update("", all, t.local.Applied)
 	}
 }

@@ -32,7 +32,7 @@ type trackerState struct {
 	// deliveryCountAtLinkClose holds how many batches of entries had arrived when each removed region's link closed.
 	deliveryCountAtLinkClose map[string]uint64
 	rates                    map[crdt.Origin]logRates
-	earlyRelayTarget         crdt.Vector // entries that a new leader needs, so they are fetched from other peers without the usual delay
+	positionsToRelayUrgently crdt.Vector // entries that a new leader needs, so they are fetched from other peers without the usual delay
 
 	lastWriterHeartbeat time.Time // when the writer last showed that it is alive
 	writerError         string    // the writer's database error as a message suffix (": ..."), or "" if there is none
@@ -44,10 +44,10 @@ type trackerState struct {
 	pins         pinState
 	stall        mergeStall
 
-	leavingSince           time.Time    // when this region's decommissioning began, or zero
-	membershipAfterLeaving region.World // the membership that continues after the region has left
-	stoppedStoringAt       time.Time    // when the region stopped storing the entries of others, or zero
-	allReadySince          time.Time    // since when all regions have been reachable and ready, or zero
+	leavingSince            time.Time    // when this region's decommissioning began, or zero
+	membershipAfterLeaving  region.World // the membership that continues after the region has left
+	stoppedStoringEntriesAt time.Time    // when the region stopped storing the entries of others, or zero
+	allReadySince           time.Time    // since when all regions have been reachable and ready, or zero
 
 	changed       chan struct{} // closed and replaced whenever anything above changes
 	statusChanged chan struct{} // closed and replaced when anything other than log positions changes

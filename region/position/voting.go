@@ -69,5 +69,5 @@ func (t *Tracker) RequestReports() {
 func (t *Tracker) RequestEarlyRelay(v crdt.Vector) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
-	t.earlyRelayTarget = v
+	t.positionsToRelayUrgently = v
 }

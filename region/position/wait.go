@@ -44,7 +44,7 @@ func (t *Tracker) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector,
 	return t.waitStored(ctx, v, all, View.sameTopology)
 }
 
-func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, counts func(View, *peer) bool) error {
+func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, peerQualifies func(View, *peer) bool) error {
 	wait := t.probePeersUntil
 	if t.View().peersAckImmediately(v) {
 		wait = t.wait
@@ -54,7 +54,7 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 		for _, p := range t.peers {
 			if p.registeredForRetention {
 				registered++
-				if counts(view, p) && view.peerStores(p, v) {
+				if peerQualifies(view, p) && view.peerStores(p, v) {
 					have++
 				}
 			}
@@ -65,14 +65,14 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 
 // WaitStoredByQuorum waits until the regions that store the entries up to v satisfy isQuorum. A peer counts only if its
 // last report satisfies peerQualifies. It returns ctx's error if ctx ends first.
-func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
+func (t *Tracker) WaitStoredByQuorum(ctx context.Context, v crdt.Vector, peerQualifies func(*region.Report) bool, isQuorum func(func(name string) bool) bool) error {
 	return t.wait(ctx, func() bool {
-		return t.local != nil && enough(func(name string) bool {
+		return t.local != nil && isQuorum(func(name string) bool {
 			if name == t.self {
 				return t.local.Stored.Covers(v)
 			}
 			p := t.peer(name)
-			return p != nil && counts(&p.lastReport) && t.lockedView().peerStores(p, v)
+			return p != nil && peerQualifies(&p.lastReport) && t.lockedView().peerStores(p, v)
 		})
 	})
 }

@@ -36,7 +36,7 @@ func (v View) WhyLeaving() string {
 // StoppedStoringEntries reports whether this region, which is being decommissioned, has stopped storing its peers' entries. From then
 // on no new write relies on it for durability.
 func (v View) StoppedStoringEntries() bool {
-	return !v.stoppedStoringAt.IsZero()
+	return !v.stoppedStoringEntriesAt.IsZero()
 }
 
 // PeersWithoutFeature returns the peers whose last report shows that their build lacks a feature.
@@ -44,9 +44,9 @@ func (v View) PeersWithoutFeature(feature region.FeatureCheck) []string {
 	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.lastReport) }))
 }
 
-// newerBuildHint returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
+// upgradeHintIfPeerIsNewer returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
 // otherwise.
-func (v View) newerBuildHint(name string) string {
+func (v View) upgradeHintIfPeerIsNewer(name string) string {
 	if p := v.peer(name); p != nil && p.lastReport.Format > format.Newest {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
 	}
@@ -67,15 +67,15 @@ func (v View) AllPeersSupportFormat(version format.Version) bool {
 
 // WhyFormatUnavailable returns why the region must not write the given encoding version yet, or "" if it may. version
 // must be format.Deletion or later. featureName appears in the message.
-func (v View) WhyFormatUnavailable(version format.Version, what string) string {
+func (v View) WhyFormatUnavailable(version format.Version, featureName string) string {
 	switch older := v.PeersWithoutFeature(region.ReadsFormat(version)); {
 	case len(older) > 0:
-		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
+		return fmt.Sprintf("an older build, which lacks %s, runs in %s", featureName, strings.Join(older, " and "))
 	case v.local != nil && v.local.NewestAppliedFormat >= version:
 		return ""
 	}
 	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.registeredForRetention && p.lastSeen.IsZero() })); len(unreported) > 0 {
-		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unreported, " and "))
+		return fmt.Sprintf("the first %s wait for %s, which may run an older build", featureName, strings.Join(unreported, " and "))
 	}
 	return ""
 }
@@ -89,9 +89,9 @@ func (v View) WhyUnwritable(class region.Class) string {
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))
-	case class != region.Text || len(v.peers) == 0 || v.initialSync.withReadyPeer.done:
+	case class != region.Text || len(v.peers) == 0 || v.initialSync.catchUpWithReadyPeer.done:
 		return ""
-	case len(v.initialSync.withReadyPeer.targetsByPeer) == 0:
+	case len(v.initialSync.catchUpWithReadyPeer.targetsByPeer) == 0:
 		return "no other region has been reachable since this one started"
 	}
 	return "the writes that other regions had when this one started are still being applied"

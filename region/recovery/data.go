@@ -97,7 +97,7 @@ func (d *DataMachine) checkReadiness(in DataInput) (State, string) {
 	}
 	d.updateLogGap(in)
 	switch {
-	case d.Gap.Reason != "" && !d.ServesDespiteGap(in.DatabaseEmpty):
+	case d.Gap.Reason != "" && !d.ServesWhileNeedingSnapshot(in.DatabaseEmpty):
 		return NeedsSnapshot, "the region needs a peer's snapshot: " + d.Gap.Reason
 	case in.WhyUnlistedByPeers != "":
 		return UnlistedByPeers, in.WhyUnlistedByPeers
@@ -149,11 +149,13 @@ func (d DataMachine) AwaitsPeers(unacknowledged []string, now time.Time) bool {
 	return len(unacknowledged) > 0 && now.Sub(d.RoundStartedAt) < PeerReportTimeout
 }
 
-// ServesDespiteGap reports whether the region continues to serve while it needs a snapshot. It does if it was serving
+// ServesWhileNeedingSnapshot reports whether the region continues to serve while it needs a snapshot. It does if it was serving
 // before and its database is not empty, because the missing entries are then no worse than a partition.
-func (d DataMachine) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
+func (d DataMachine) ServesWhileNeedingSnapshot(databaseEmpty bool) bool {
+	return (d.caughtUp || d.AllowStale) && !databaseEmpty
+}
 
 // ReplayPending reports whether entries lost in a rollback may still have to be recovered from the region's stream.
-func (d DataMachine) ReplayPending(current crdt.Origin, suspicion region.RollbackSuspicion) bool {
-	return suspicion == region.SuspectRollback && d.Replay != StreamReplayProgress{current, true}
+func (d DataMachine) ReplayPending(currentLog crdt.Origin, suspicion region.RollbackSuspicion) bool {
+	return suspicion == region.SuspectRollback && d.Replay != StreamReplayProgress{currentLog, true}
 }

@@ -33,12 +33,12 @@ type LogMachine struct {
 	// verifiedSessions lists the database sessions that are known to continue the verified log. A commit by any other session
 	// means that another process has used the database, and the log must be verified again.
 	verifiedSessions []uuid.UUID
-	// progressAtLastClose holds the database's epoch and commit count when the previous session closed. A lower count after
+	// progressAtLastSessionClose holds the database's epoch and commit count when the previous session closed. A lower count after
 	// reconnecting reveals a rollback.
-	progressAtLastClose DatabaseProgress
-	// regressionReason describes a drop in the database's commit count between two sessions, or is "". It is remembered until
+	progressAtLastSessionClose DatabaseProgress
+	// commitCountDropReason describes a drop in the database's commit count between two sessions, or is "". It is remembered until
 	// a new epoch begins, because later commits raise the count again and would hide the rollback.
-	regressionReason string
+	commitCountDropReason string
 }
 
 // Step returns the next state of the machine for the given input, and the actions that the writer must perform.
@@ -50,12 +50,12 @@ func (l LogMachine) Step(in LogInput) (LogMachine, WriterActions) {
 		a.StoreRollbackSuspicion = l.State.RollbackDetected()
 	case SessionClosed:
 		if !l.State.RollbackDetected() {
-			l.progressAtLastClose = in.Progress
+			l.progressAtLastSessionClose = in.Progress
 		}
 	case Tick, WriteWaiting:
-		a = l.verify(in)
+		a = l.checkForRollback(in)
 	case Appending:
-		a = alignEpochWithSyncState(in)
+		a = newEpochIfSyncStateChanged(in)
 	case EpochBegun:
 		l.becomeVerified(in.Session)
 	case WriterPaused:
@@ -83,26 +83,26 @@ func (l LogMachine) Step(in LogInput) (LogMachine, WriterActions) {
 // Lost commits force a new epoch even if no peer or stream has them. The shipper may still publish the lost entries
 // from memory, and the commits may have included votes or sales.
 func (l *LogMachine) openSession(in LogInput) {
-	regressed := in.Progress.CommitCount < l.progressAtLastClose.CommitCount
+	regressed := in.Progress.CommitCount < l.progressAtLastSessionClose.CommitCount
 	if slices.Contains(l.verifiedSessions, in.LastWriterSession) && in.Rollback.Reason == "" && !regressed {
 		l.verifiedSessions = append(slices.Clip(l.verifiedSessions), in.Session)
 		return
 	}
 	l.State, l.RollbackSuspicion, l.Rollback, l.verifiedSessions = StreamNotChecked, max(l.RollbackSuspicion, in.StoredFlags.Suspicion), in.Rollback, nil
 	if regressed {
-		l.regressionReason = fmt.Sprintf("the database has %d commits, and had %d", in.Progress.CommitCount, l.progressAtLastClose.CommitCount)
+		l.commitCountDropReason = fmt.Sprintf("the database has %d commits, and had %d", in.Progress.CommitCount, l.progressAtLastSessionClose.CommitCount)
 	}
-	if l.regressionReason != "" {
-		l.recordRollback(Rollback{l.progressAtLastClose.Epoch, l.regressionReason})
+	if l.commitCountDropReason != "" {
+		l.recordRollback(Rollback{l.progressAtLastSessionClose.Epoch, l.commitCountDropReason})
 	}
 	if l.Rollback.Reason != "" {
 		l.State, l.RollbackSuspicion = Restored, region.SuspectRollback
 	}
 }
 
-// verify checks for a database rollback by comparing the database with the region's stream and the peers' status
+// checkForRollback checks for a database rollback by comparing the database with the region's stream and the peers' status
 // reports. It runs even after the log was verified, because a sign of a rollback may arrive late.
-func (l *LogMachine) verify(in LogInput) WriterActions {
+func (l *LogMachine) checkForRollback(in LogInput) WriterActions {
 	alreadyDetected := l.State.RollbackDetected()
 	if l.State.StreamUnchecked() {
 		// Restoring a backup also restores outdated flags. So after a restart, trust the stored flags only if the
@@ -158,7 +158,7 @@ func nextSyncedFlag(in LogInput) bool {
 
 // newEpochIfSyncStateChanged runs before a write. An epoch's number encodes whether the region had caught up with its
 // peers, so a change of that state needs a new epoch. The state is saved first, so that it survives a crash.
-func alignEpochWithSyncState(in LogInput) WriterActions {
+func newEpochIfSyncStateChanged(in LogInput) WriterActions {
 	a := WriterActions{Flags: in.StoredFlags, MarkEpochUnsynced: !in.CaughtUp && !in.StoredFlags.Synced}
 	a.Flags.Synced = in.StoredFlags.Synced || !in.DiskFull && nextSyncedFlag(in)
 	switch {
@@ -171,7 +171,7 @@ func alignEpochWithSyncState(in LogInput) WriterActions {
 }
 
 func (l *LogMachine) becomeVerified(sessions ...uuid.UUID) {
-	l.State, l.Rollback.Reason, l.regressionReason, l.verifiedSessions = Verified, "", "", sessions
+	l.State, l.Rollback.Reason, l.commitCountDropReason, l.verifiedSessions = Verified, "", "", sessions
 }
 
 // recordRollback merges another sign of a rollback into the recorded one. It keeps the highest epoch and the first reason.

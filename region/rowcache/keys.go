@@ -62,13 +62,13 @@ func (t *Table[K, R]) KeyScanPosition() (after string, more bool) {
 }
 
 // AddKeysToFilter adds the next page of the table's keys to the Bloom filter.
-func (t *Table[K, R]) AddKeysToFilter(keys []string, last bool) {
+func (t *Table[K, R]) AddKeysToFilter(keys []string, isLastPage bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range keys {
 		t.existingKeys.add(key)
 	}
-	if t.existingKeys.scanComplete = last; !last {
+	if t.existingKeys.scanComplete = isLastPage; !isLastPage {
 		t.existingKeys.scannedUpTo = keys[len(keys)-1]
 	}
 }

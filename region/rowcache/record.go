@@ -55,7 +55,7 @@ func (o cachedRecord[R]) get(name string) (row R) {
 	return row
 }
 
-func (o cachedRecord[R]) find(name string) (at int, there bool) {
+func (o cachedRecord[R]) find(name string) (at int, found bool) {
 	return slices.BinarySearchFunc(o.rows, name, func(r Row[R], name string) int { return strings.Compare(r.Name, name) })
 }
 
@@ -79,7 +79,7 @@ func (o cachedRecord[R]) enforceLimits(rows int) cachedRecord[R] {
 
 // withRow returns the cached record with the named row set to a new value. An empty value removes the row. The record's
 // rows are modified in place.
-func (t *Table[K, R]) withRow(o cachedRecord[R], name string, next R) cachedRecord[R] {
+func (t *Table[K, R]) withRow(o cachedRecord[R], name string, newValue R) cachedRecord[R] {
 	if o.tooLarge {
 		return o
 	}
@@ -88,15 +88,15 @@ func (t *Table[K, R]) withRow(o cachedRecord[R], name string, next R) cachedReco
 		_, bytes := t.valueOps.Measure(o.rows[at].Value)
 		o.bytes -= rowOverheadBytes + len(name) + bytes
 	}
-	rows, bytes := t.valueOps.Measure(next)
+	rows, bytes := t.valueOps.Measure(newValue)
 	switch {
 	case rows == 0 && there:
 		o.rows = slices.Delete(o.rows, at, at+1)
 	case rows == 0:
 	case there:
-		o.rows[at].Value = copyWith(t.valueOps.CopySharedMemory, next)
+		o.rows[at].Value = copyWith(t.valueOps.CopySharedMemory, newValue)
 	default:
-		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.valueOps.CopySharedMemory, next)})
+		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.valueOps.CopySharedMemory, newValue)})
 	}
 	if rows > 0 {
 		o.bytes += rowOverheadBytes + len(name) + bytes

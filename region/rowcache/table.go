@@ -34,21 +34,21 @@ type Table[K comparable, R any] struct {
 	youngGeneration, oldGeneration map[string]cachedRecord[R]
 	youngGenerationBytes           int
 	existingKeys                   keyFilter
-	leases                         fillLeases
+	leases                         cacheFillLeases
 }
 
 // NewKeyTable adds a table to c for a class that has one row per key.
-func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.RowChange[R], values ValueOps[R]) *Table[string, R] {
+func NewKeyTable[R any](c *Cache, selectRowChanges func(*state.Rows) map[string]*state.RowChange[R], values ValueOps[R]) *Table[string, R] {
 	byKey := func(key string) state.Member { return state.Member{Key: key} }
-	t := &Table[string, R]{cache: c, selectRowChanges: cells, memberOfKey: byKey, valueOps: values, oneRowPerKey: true}
+	t := &Table[string, R]{cache: c, selectRowChanges: selectRowChanges, memberOfKey: byKey, valueOps: values, oneRowPerKey: true}
 	c.addTable(t)
 	return t
 }
 
 // NewMemberTable adds a table to c for a class that has one row per tag or field.
-func NewMemberTable[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.RowChange[R], values ValueOps[R]) *Table[state.Member, R] {
+func NewMemberTable[R any](c *Cache, selectRowChanges func(*state.Rows) map[state.Member]*state.RowChange[R], values ValueOps[R]) *Table[state.Member, R] {
 	whole := func(m state.Member) state.Member { return m }
-	t := &Table[state.Member, R]{cache: c, selectRowChanges: cells, memberOfKey: whole, valueOps: values}
+	t := &Table[state.Member, R]{cache: c, selectRowChanges: selectRowChanges, memberOfKey: whole, valueOps: values}
 	c.addTable(t)
 	return t
 }
@@ -69,13 +69,13 @@ type CacheMisses[R any] struct {
 
 // FillFromCache fills a transaction's read set with the cached rows, and returns the cache misses. Only the region's
 // writer goroutine may call it, between commits.
-func (t *Table[K, R]) FillFromCache(cells map[K]*state.RowChange[R]) (missing CacheMisses[R]) {
+func (t *Table[K, R]) FillFromCache(readSet map[K]*state.RowChange[R]) (missing CacheMisses[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	if t.existingKeys.knownEmpty() {
 		return missing
 	}
-	for name, cell := range cells {
+	for name, cell := range readSet {
 		m := t.memberOfKey(name)
 		o, known := t.get(m.Key)
 		if known && !o.tooLarge {

@@ -15,7 +15,7 @@ type TextCache struct {
 	cache                          *Cache
 	youngGeneration, oldGeneration map[string]cachedText
 	youngGenerationBytes           int
-	leases                         fillLeases
+	leases                         cacheFillLeases
 }
 
 type cachedText struct {
@@ -59,24 +59,24 @@ func (t *TextCache) Read(key string) (value string, at crdt.Vector, ok bool) {
 
 // UncachedKeys returns the keys whose texts must be loaded, and the approximate size of the texts that are already
 // cached. While the cache is disabled for readers, it returns no keys.
-func (t *TextCache) UncachedKeys(keys []string) (size int, missing []string) {
+func (t *TextCache) UncachedKeys(keys []string) (cachedBytes int, missing []string) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	return t.uncachedKeysLocked(keys)
 }
 
-func (t *TextCache) uncachedKeysLocked(keys []string) (size int, missing []string) {
+func (t *TextCache) uncachedKeysLocked(keys []string) (cachedBytes int, missing []string) {
 	if !t.cache.readersEnabled {
 		return 0, nil
 	}
 	for _, key := range keys {
 		if c, known := t.get(key); known {
-			size += c.size
+			cachedBytes += c.size
 		} else {
 			missing = append(missing, key)
 		}
 	}
-	return size, missing
+	return cachedBytes, missing
 }
 
 // Load calls query for the keys that are not cached, and caches the returned documents. It returns the approximate size

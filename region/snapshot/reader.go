@@ -80,7 +80,7 @@ func (s *Reader) rawRows() iter.Seq2[state.Row, error] {
 }
 
 // yieldFrameRows yields the rows of the current frame. It returns false after an error, or if yield has returned false.
-func (s *Reader) yieldFrameRows(last *state.Row, yield func(state.Row, error) bool) bool {
+func (s *Reader) yieldFrameRows(previousRow *state.Row, yield func(state.Row, error) bool) bool {
 	d := rowDecoder{Reader: wire.NewReader(string(s.frames.body)), originTable: s.originTable, format: s.frames.version}
 	for !d.Done() {
 		row := d.readRow()
@@ -89,11 +89,11 @@ func (s *Reader) yieldFrameRows(last *state.Row, yield func(state.Row, error) bo
 			yield(state.Row{}, fmt.Errorf("%w: row %d", ErrDamaged, n))
 			return false
 		}
-		if order := last.Compare(&row); order > 0 || order == 0 && len(last.Runs) != maxTextRunsPerRow {
-			yield(state.Row{}, fmt.Errorf("%w: row %d, %q of %s, comes after %q of %s", ErrDamaged, n, row.Key, row.Class, last.Key, last.Class))
+		if order := previousRow.Compare(&row); order > 0 || order == 0 && len(previousRow.Runs) != maxTextRunsPerRow {
+			yield(state.Row{}, fmt.Errorf("%w: row %d, %q of %s, comes after %q of %s", ErrDamaged, n, row.Key, row.Class, previousRow.Key, previousRow.Class))
 			return false
 		}
-		*last = row
+		*previousRow = row
 		if !yield(row, nil) {
 			return false
 		}

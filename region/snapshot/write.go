@@ -17,7 +17,7 @@ const targetFrameBytes = 64 << 10
 
 // Write encodes a snapshot to w, with one call of w.Write per frame. rows must be sorted by state.Row.Compare, and h
 // must list every log that the rows refer to. If writing or either iterator fails, a Reader rejects the partial output.
-func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], waiting iter.Seq2[region.EncodedEntry, error]) error {
+func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], unappliedEntries iter.Seq2[region.EncodedEntry, error]) error {
 	h.MayHaveTexts = h.Format > format.Initial
 	about, err := json.Marshal(h)
 	if err != nil {
@@ -32,7 +32,7 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 		return fmt.Errorf("send row %d: %w", sent, err)
 	}
 	var entries uint64
-	for entry, err := range waiting {
+	for entry, err := range unappliedEntries {
 		if err == nil {
 			err = out.writeFrame(entryFrame, entry.Payload)
 		}

@@ -22,7 +22,7 @@ var ErrPartialBatch = errors.New("a part of an atomic batch was applied")
 // planAtomicBatch plans all writes of the batch w, or none. A write can be rejected after earlier writes have changed rows,
 // and a Plan cannot undo changes, so the batch first runs on a copy of the rows.
 func (p *Plan) planAtomicBatch(w *region.Write) (region.Result, error) {
-	if err := p.checkReserved(w); err != nil {
+	if err := p.checkHandlesStillReserved(w); err != nil {
 		return region.Result{}, err
 	}
 	trial := p.newDryRun(w)
@@ -30,7 +30,7 @@ func (p *Plan) planAtomicBatch(w *region.Write) (region.Result, error) {
 		return region.Result{}, err
 	}
 	if trial.Entry.Encode(nil, region.Checksum{}); len(trial.Entry.Payload) > MaxEventBytes {
-		return region.Result{}, fmt.Errorf("%w: it takes %d bytes of the log, and may take %d", region.ErrLargeBatch, len(trial.Entry.Payload), MaxEventBytes)
+		return region.Result{}, fmt.Errorf("%w: it takes %d bytes of the log, and may take %d", region.ErrBatchTooLarge, len(trial.Entry.Payload), MaxEventBytes)
 	}
 	result, err := p.planBatchWrites(w)
 	if err != nil {
@@ -67,30 +67,30 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 		copyRowChanges(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
 	}
 	rows.AddExpiryReads(w, p.Now)
-	p.addLoadedMembers(rows)
+	p.addLoadedMembersToReadSet(rows)
 	rows.copyFrom(p.Rows)
 	trial := *p
 	trial.Tx, trial.Entry.Events = NewTx(p.localRegion, rows), nil
 	trial.Pins, trial.Entry.FirstOrdinal = p.Pins, p.Entry.FirstOrdinal+uint64(len(p.Entry.Events))
-	trial.shareOrCopyTexts(p.Rows, w.TextsReusedAfterEdit())
+	trial.prepareTextsForDryRun(p.Rows, w.TextKeysWrittenAgainInBatch())
 	return &trial
 }
 
-// shareOrCopyTexts gives a dry run the text documents of the real transaction. Copying is slow, so only the texts in
+// prepareTextsForDryRun gives a dry run the text documents of the real transaction. Copying is slow, so only the texts in
 // keysToCopy are copied. The others are shared read-only.
-func (c *Tx) shareOrCopyTexts(from *Rows, changed map[string]bool) {
+func (c *Tx) prepareTextsForDryRun(from *Rows, keysToCopy map[string]bool) {
 	c.readOnlyTexts = map[string]bool{}
 	for key := range c.Rows.Text {
-		if c.Rows.Text[key], c.readOnlyTexts[key] = from.Text[key], !changed[key]; changed[key] {
+		if c.Rows.Text[key], c.readOnlyTexts[key] = from.Text[key], !keysToCopy[key]; keysToCopy[key] {
 			c.Rows.Text[key] = text.New(slices.Collect(from.Text[key].Runs()))
 		}
 	}
 }
 
-// addLoadedMembers adds the tags and fields that c has loaded to rows, the read set of a dry run. A dry run cannot list
+// addLoadedMembersToReadSet adds the tags and fields that c has loaded to rows, the read set of a dry run. A dry run cannot list
 // them from the database.
-func (c *Tx) addLoadedMembers(rows *Rows) {
-	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.memberListLimits)), maps.Keys(rows.pendingDeletions))
+func (c *Tx) addLoadedMembersToReadSet(rows *Rows) {
+	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.memberListLimits)), maps.Keys(rows.pendingPrefsDeletions))
 	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
 	for _, ref := range refs {
 		if c.Rows.fullyLoadedRecords[ref] {

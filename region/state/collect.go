@@ -24,15 +24,15 @@ func (h GCHorizon) CanCollect(m crdt.Meta) bool {
 	return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.MinClock
 }
 
-// AwaitsLateWrites reports whether the tombstone of a record that has just expired must be kept a little longer. The
+// KeepsTombstoneForLateWrites reports whether the tombstone of a record that has just expired must be kept a little longer. The
 // tombstone is needed to recognize delayed client writes that were meant for the expired record.
-func (h GCHorizon) AwaitsLateWrites(d crdt.Deletion) bool {
+func (h GCHorizon) KeepsTombstoneForLateWrites(d crdt.Deletion) bool {
 	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.MinClock.Time().Add(-delayedWriteWindow))
 }
 
-// TombstoneOf returns the log position and timestamp of a stored tombstone, for use with GCHorizon.CanCollect.
-func TombstoneOf(part string, r crdt.Register) crdt.Meta {
-	if strings.HasPrefix(part, deletionRowPrefix) || strings.HasPrefix(part, expiryDeletionRowPrefix) {
+// TombstoneMetaOf returns the log position and timestamp of a stored tombstone, for use with GCHorizon.CanCollect.
+func TombstoneMetaOf(rowName string, r crdt.Register) crdt.Meta {
+	if strings.HasPrefix(rowName, deletionRowPrefix) || strings.HasPrefix(rowName, expiryDeletionRowPrefix) {
 		r.Stamp = parseDeletion(r).Start()
 	}
 	return r.Meta
@@ -50,11 +50,11 @@ func (r *Rows) AddTombstoneGCReads(ref region.Ref) {
 //
 // It returns the highest timestamp that it dropped. The caller must stamp all later local writes above that value, or
 // they could lose to a tombstone that a peer still stores.
-func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (floor crdt.Stamp) {
+func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (maxDroppedStamp crdt.Stamp) {
 	lifecycle := c.Rows.lifecycle(ref)
 	gone := func(m crdt.Meta) bool {
 		if h.CanCollect(m) {
-			floor = max(floor, m.Stamp)
+			maxDroppedStamp = max(maxDroppedStamp, m.Stamp)
 		}
 		return h.CanCollect(m)
 	}
@@ -67,12 +67,12 @@ func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (floor crdt.Stamp) {
 	}
 	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].New.Collect(h.Stable)
 	for _, deletions := range []*crdt.Lifecycle{&lifecycle.LastDeletion, &lifecycle.LastExpiryDeletion} {
-		needed := shares || lifecycle.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.AwaitsLateWrites)
+		needed := shares || lifecycle.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.KeepsTombstoneForLateWrites)
 		if !needed && !slices.ContainsFunc(*deletions, func(d crdt.Deletion) bool { d.Stamp = d.Start(); return !gone(d.Meta) }) {
 			*deletions = nil
 		}
 	}
-	return floor
+	return maxDroppedStamp
 }
 
 // needsTombstone reports whether a record's tombstone must be kept although every region has applied it. Two pending
@@ -81,10 +81,10 @@ func (c *Tx) CollectTombstones(ref region.Ref, h GCHorizon) (floor crdt.Stamp) {
 //   - Purging the record's soft-deleted fields, to determine which of them conflicted with the deletion.
 //   - Expiring the record, if its expiry time precedes the tombstone. The new deletion must be stamped above it.
 func (l *Lifecycle) needsTombstone(class region.Class, deletions *crdt.Lifecycle) bool {
-	if deletions != l.generationTombstones(class) {
+	if deletions != l.winningTombstones(class) {
 		return false
 	}
-	return class == region.Prefs && len(l.SoftDeletedUpTo) > 0 || l.Expires() != "" && l.nextGenerationStart() <= deletions.Start()
+	return class == region.Prefs && len(l.SoftDeletedUpTo) > 0 || l.Expires() != "" && l.effectiveExpiryStamp() <= deletions.Start()
 }
 
 // CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field

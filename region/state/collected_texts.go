@@ -16,7 +16,7 @@ type PurgedTextDeletions struct {
 	deletionsByKeyHash map[uint16]crdt.Vector
 }
 
-func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))) }
+func keyHashBucket(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))) }
 
 // Add remembers the deleted texts whose tombstones the given transaction has garbage-collected.
 func (c *PurgedTextDeletions) Add(rows *Rows) {
@@ -27,14 +27,14 @@ func (c *PurgedTextDeletions) Add(rows *Rows) {
 		if c.deletionsByKeyHash == nil {
 			c.deletionsByKeyHash = map[uint16]crdt.Vector{}
 		}
-		v := c.deletionsByKeyHash[bucketOf(key)].Clone()
+		v := c.deletionsByKeyHash[keyHashBucket(key)].Clone()
 		v.Join(crdt.Vector{cell.Old.LastDeletion[0].Origin: cell.Old.LastDeletion[0].Seq})
-		c.deletionsByKeyHash[bucketOf(key)] = v
+		c.deletionsByKeyHash[keyHashBucket(key)] = v
 	}
 }
 
 // MayPredateDeletion reports whether the given version of a text may be older than a deletion whose tombstone was
 // garbage-collected. The receiver may be nil.
-func (c *PurgedTextDeletions) MayPredateDeletion(seen crdt.Vector, key string) bool {
-	return c != nil && !(seen.Covers(c.EarlierDeletions) && seen.Covers(c.deletionsByKeyHash[bucketOf(key)]))
+func (c *PurgedTextDeletions) MayPredateDeletion(baseVersion crdt.Vector, key string) bool {
+	return c != nil && !(baseVersion.Covers(c.EarlierDeletions) && baseVersion.Covers(c.deletionsByKeyHash[keyHashBucket(key)]))
 }

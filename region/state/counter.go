@@ -26,7 +26,7 @@ func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Counter[ev.Key]
-	if !c.isInCurrentGeneration(ev, at, deps) {
+	if !c.survivesLastExpiry(ev, at, deps) {
 		return false
 	}
 	if cell.New == nil {
@@ -36,9 +36,9 @@ func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vecto
 	return false
 }
 
-func (counterRules) join(j *stateJoiner, ours, theirs *Row) {
-	we, they := j.sidesMissingDeletion()
-	now := crdt.JoinShares(survivingShares(ours.Counter, we), survivingShares(theirs.Counter, they), j.ourVersion, j.theirVersion)
+func (counterRules) join(j *snapshotMerger, ours, theirs *Row) {
+	we, they := j.replicasMissingDeletion()
+	now := crdt.JoinShares(sharesSurvivingExpiry(ours.Counter, we), sharesSurvivingExpiry(theirs.Counter, they), j.ourVersion, j.theirVersion)
 	if !j.hasDeletions { // without deletions the per-origin totals only grow, so their maximum is the merge
 		now = ours.Counter.Union(theirs.Counter)
 	}
@@ -47,9 +47,9 @@ func (counterRules) join(j *stateJoiner, ours, theirs *Row) {
 	}
 }
 
-// survivingShares returns the per-origin totals that a counter keeps. An expired counter keeps only the totals that a
+// sharesSurvivingExpiry returns the per-origin totals that a counter keeps. An expired counter keeps only the totals that a
 // region wrote before it had synchronized with a peer (crdt.Origin.Unsynced).
-func survivingShares(shares crdt.Shares, expired bool) crdt.Shares {
+func sharesSurvivingExpiry(shares crdt.Shares, expired bool) crdt.Shares {
 	if expired {
 		shares = maps.Clone(shares)
 		maps.DeleteFunc(shares, func(log crdt.Origin, _ crdt.Share) bool { return !log.Unsynced() })
@@ -64,14 +64,14 @@ func (counterRules) checkExists(c *Tx, key string) error {
 }
 
 func (counterRules) prepareDeletion(p *Plan, ev *region.Event, _ func(crdt.Register)) {
-	ev.DeletedShares = survivingShares(p.Rows.Counter[ev.Key].New, ev.Expired && ev.UsesGenerationFormat).Live()
+	ev.DeletedShares = sharesSurvivingExpiry(p.Rows.Counter[ev.Key].New, ev.Expired && ev.UsesGenerationFormat).Live()
 }
 
-func (counterRules) applyDeletion(c *Tx, d *deletion) {
+func (counterRules) applyDeletion(c *Tx, d *deletionInProgress) {
 	cell := c.Rows.Counter[d.Key]
-	cell.New = survivingShares(cell.New, d.endsGeneration() && d.beginGeneration())
+	cell.New = sharesSurvivingExpiry(cell.New, d.removesConcurrentWrites() && d.storeTombstoneIfNewest())
 	cell.New.Take(d.Meta, d.deletedShares, d.Deps)
-	if len(d.deletedShares) > 0 || !d.endsGeneration() {
+	if len(d.deletedShares) > 0 || !d.removesConcurrentWrites() {
 		d.lifecycle.LastDeletion = d.lifecycle.LastDeletion.Join(crdt.Lifecycle{{Meta: d.Meta, Expired: d.Expired, Deps: d.Deps}})
 	}
 }

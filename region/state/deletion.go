@@ -13,7 +13,7 @@ import (
 type deletionRules interface {
 	// addDeletionReads adds the rows needed to delete the record to the read set. If maySoftDelete is true, the
 	// deletion may leave rows to the garbage collector.
-	addDeletionReads(r *Rows, key string, mayHide bool)
+	addDeletionReads(r *Rows, key string, maySoftDelete bool)
 	// addExistenceReads extends the read set by the rows needed to check whether the record exists.
 	addExistenceReads(r *Rows, key string)
 	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not.
@@ -21,9 +21,9 @@ type deletionRules interface {
 	checkExists(c *Tx, key string) error
 	// prepareDeletion fills in the class-specific fields of a deletion event. It calls notePossibleSurvivor for each
 	// stored write that the deletion's timestamp may have to exceed.
-	prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register))
+	prepareDeletion(p *Plan, ev *region.Event, notePossibleSurvivor func(crdt.Register))
 	// applyDeletion applies the deletion to the record's rows and to its tombstone metadata.
-	applyDeletion(c *Tx, d *deletion)
+	applyDeletion(c *Tx, d *deletionInProgress)
 }
 
 func notFoundUnless(exists bool) error {
@@ -34,7 +34,7 @@ func notFoundUnless(exists bool) error {
 }
 
 // deletionInProgress holds the working state while a RecordDelete event is applied.
-type deletion struct {
+type deletionInProgress struct {
 	region.Ref
 	crdt.Deletion
 	usesGenerationFormat bool // true if the deletion may soft-delete rows; a copy of region.Event.UsesGenerationFormat
@@ -45,22 +45,22 @@ type deletion struct {
 
 func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, usesGenerationFormat: ev.UsesGenerationFormat, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
+	d := &deletionInProgress{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, usesGenerationFormat: ev.UsesGenerationFormat, deletedShares: ev.DeletedShares, lifecycle: c.Rows.lifecycle(ref)}
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
 	deletionRulesOf(ev.RecordClass).applyDeletion(c, d)
 }
 
-// endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.
-func (d *deletion) endsGeneration() bool {
-	return deletionWins(d.Class) || d.Expired && d.usesGenerationFormat
+// removesConcurrentWrites reports whether d removes concurrent writes too, rather than only the writes that it had observed.
+func (d *deletionInProgress) removesConcurrentWrites() bool {
+	return deletionBeatsConcurrentWrites(d.Class) || d.Expired && d.usesGenerationFormat
 }
 
-// beginGeneration stores d as the record's tombstone if d wins against the stored tombstone, and reports whether it
+// storeTombstoneIfNewest stores d as the record's tombstone if d wins against the stored tombstone, and reports whether it
 // won. Equivalent tombstones are merged. Regions thus converge in any delivery order (I7).
-func (d *deletion) beginGeneration() bool {
-	present, next := d.lifecycle.generationTombstones(d.Class), crdt.Lifecycle{d.Deletion}
+func (d *deletionInProgress) storeTombstoneIfNewest() bool {
+	present, next := d.lifecycle.winningTombstones(d.Class), crdt.Lifecycle{d.Deletion}
 	if next.Compare(*present) <= 0 {
 		*present = present.Join(next)
 		return false
@@ -72,31 +72,31 @@ func (d *deletion) beginGeneration() bool {
 
 // survivingWrite returns the content of a field after its record is deleted. r is the previous content. The result is
 // empty, except for the rare concurrent writes that crdt.Lifecycle.Spares exempts from deletion.
-func (d *deletion) survivingWrite(field string, r crdt.Register) crdt.Register {
+func (d *deletionInProgress) survivingWrite(field string, r crdt.Register) crdt.Register {
 	if kept := d.previousLifecycle.survivingWrite(field, r, crdt.Lifecycle{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
 }
 
-// lateWriteThreshold returns the timestamp at which the record expired, if another region had set the expiry. Otherwise
+// remoteExpiryStamp returns the timestamp at which the record expired, if another region had set the expiry. Otherwise
 // it returns 0. Local writes after that time were made unaware of the expiry, and are reported as conflicts.
-func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
-	if !d.Expired || d.previousLifecycle.Expiry.Origin.Region == name {
+func (d *deletionInProgress) remoteExpiryStamp(localRegion string) crdt.Stamp {
+	if !d.Expired || d.previousLifecycle.Expiry.Origin.Region == localRegion {
 		return 0
 	}
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
 }
 
-// clearRegister applies the winning deletion of a record to one of its fields, and counts the removed write in the
+// applyDeletionToRegister applies the winning deletion of a record to one of its fields, and counts the removed write in the
 // ledger.
-func (c *Tx) clearRegister(d *deletion, field string, cell *RowChange[crdt.Register]) {
+func (c *Tx) applyDeletionToRegister(d *deletionInProgress, field string, cell *RowChange[crdt.Register]) {
 	was := cell.New
 	if cell.New = d.survivingWrite(field, was); cell.New == was {
 		return
 	}
 	if !was.Empty() {
-		c.recordDeletedWrite(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.lateWriteThreshold(c.localRegion))
+		c.recordDeletedWrite(d.Class, Member{d.Key, field}, was, d.lifecycle.LastDeletion, d.remoteExpiryStamp(c.localRegion))
 	}
 	if back := cell.New.Origin; back.Region == c.localRegion { // an overwritten local write is the field's value again; count it anew to keep the ledger balanced
 		c.Ledger.countsFor(back, d.Class).Committed++
@@ -105,8 +105,8 @@ func (c *Tx) clearRegister(d *deletion, field string, cell *RowChange[crdt.Regis
 
 // recordDeletedWrite updates the ledger for a write that a deletion has removed. The write is a conflict if it was
 // concurrent with the deletion, or later than a non-zero expiredAt.
-func (c *Tx) recordDeletedWrite(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, late crdt.Stamp) {
-	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
+func (c *Tx) recordDeletedWrite(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, expiredAt crdt.Stamp) {
+	if len(by) == 0 || by.Saw(write.Meta) && (expiredAt == 0 || write.Stamp <= expiredAt) {
 		c.RecordRemoval(class, write)
 	} else {
 		c.recordLossToDeletion(class, m, write, by[0].Meta)
@@ -122,8 +122,8 @@ func (c *Tx) recordLossToDeletion(class region.Class, m Member, write crdt.Regis
 	}
 }
 
-// entryAndKey identifies the writes of one log entry to one record.
-type entryAndKey struct {
+// logEntryAndRecordKey identifies the writes of one log entry to one record.
+type logEntryAndRecordKey struct {
 	key string
 	region.Position
 }
@@ -139,14 +139,14 @@ func (c *Tx) addDeletionConflict(class region.Class, m Member, write crdt.Regist
 		return
 	}
 	if class == region.Prefs {
-		entry, member := entryAndKey{m.Key, region.Position{Origin: write.Origin, Seq: write.Seq}}, jsonMember(m.Name, write)
+		entry, member := logEntryAndRecordKey{m.Key, region.Position{Origin: write.Origin, Seq: write.Seq}}, jsonMember(m.Name, write)
 		if at, listed := c.conflictIndex[entry]; listed && len(c.Ledger.Conflicts[at].Loser.Value) < maxConflictBytes {
 			object := &c.Ledger.Conflicts[at].Loser.Value
 			*object = (*object)[:len(*object)-1] + "," + member + "}"
 			return
 		}
 		if c.conflictIndex == nil {
-			c.conflictIndex = map[entryAndKey]int{}
+			c.conflictIndex = map[logEntryAndRecordKey]int{}
 		}
 		c.conflictIndex[entry] = len(c.Ledger.Conflicts)
 		write.Value, write.Null = "{"+member+"}", false

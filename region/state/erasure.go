@@ -44,39 +44,39 @@ func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (erasureRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
-	c.joinErasureStep(c.Rows.Erasures[ev.Key], ev.Erasure)
+	c.mergeErasureProgress(c.Rows.Erasures[ev.Key], ev.Erasure)
 	return false
 }
 
-func (erasureRules) join(j *stateJoiner, ours, theirs *Row) {
+func (erasureRules) join(j *snapshotMerger, ours, theirs *Row) {
 	cell := &RowChange[*region.Erasure]{Old: ours.Erasure, New: ours.Erasure}
 	if theirs.Erasure == nil || ours.Erasure.InStage(region.StageErased) {
 		return
 	}
-	j.joinErasureStep(cell, theirs.Erasure)
+	j.mergeErasureProgress(cell, theirs.Erasure)
 	j.Rows.addErasureRead(ours.Key)
 	j.Rows.Erasures[ours.Key] = cell
 }
 
-// joinErasureStep merges a progress update into the stored state of an erasure.
+// mergeErasureProgress merges a progress update into the stored state of an erasure.
 //
 // It ignores this region's own "stage finished" mark if the mark arrives from a peer. The local database was then
 // restored from a backup, and must do the work again.
 //
 // An erasure discards its list of keys after the deletion stage. A database that missed that stage cannot determine
 // which conflict records contain erased data, so it drops all of them (I17).
-func (c *Tx) joinErasureStep(cell *RowChange[*region.Erasure], step *region.Erasure) {
+func (c *Tx) mergeErasureProgress(cell *RowChange[*region.Erasure], step *region.Erasure) {
 	received, was := *step, cell.New
 	received.StageFinishedIn = slices.DeleteFunc(slices.Clone(step.StageFinishedIn), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.localOrigin })
 	cell.New = was.Join(&received)
-	if step.Stage > region.StageDeleting && (was == nil || was.InStage(region.StageDeleting) && !was.FinishedBy(c.localRegion)) {
+	if step.Stage > region.StageDeleting && (was == nil || was.InStage(region.StageDeleting) && !was.StageFinishedBy(c.localRegion)) {
 		c.Ledger.DeleteAllConflicts = true
 	}
 }
 
-// checkErasures rejects a write to a key that is being erased. It also rejects a late deletion on behalf of an erasure
+// checkAllowedByErasures rejects a write to a key that is being erased. It also rejects a late deletion on behalf of an erasure
 // whose deletion stage is over, because clients may have written new data under the key since then.
-func (p *Plan) checkErasures(w *region.Write) error {
+func (p *Plan) checkAllowedByErasures(w *region.Write) error {
 	if w.ErasureID != "" {
 		if !p.Rows.Erasures[w.ErasureID].New.InStage(region.StageDeleting) {
 			return region.ErrErasureStageChanged
@@ -106,6 +106,6 @@ func (a *LedgerDelta) DropErasedConflicts(erasing *region.ErasureIndex) {
 //
 // Both can be empty if the writes were releases or reservations. Such a conflict cannot be attributed to a person, so
 // every erasure removes it.
-func (c Conflict) Claimants() (lost, won string) {
+func (c Conflict) Claimants() (loser, winner string) {
 	return region.ParseHandleState(c.Loser).Claimant, region.ParseHandleState(c.Winner).Claimant
 }

@@ -28,7 +28,7 @@ const delayedWriteWindow = 2 * time.Second
 // knowledge of the record's latest deletion, so that an old TTL cannot delete a recreated record (expiry property 1).
 func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
-	if !lifecycle.generationTombstones(ev.RecordClass).Admits(at, deps) {
+	if !lifecycle.winningTombstones(ev.RecordClass).Admits(at, deps) {
 		return
 	}
 	winner, loss, lost := crdt.Put(lifecycle.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
@@ -38,12 +38,12 @@ func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// isInCurrentGeneration reports whether a write to a counter or a set survives the record's latest expiry. Normally the
+// survivesLastExpiry reports whether a write to a counter or a set survives the record's latest expiry. Normally the
 // write must causally follow that expiry (expiry property 2).
 //
 // A write from a region that may be running on an old backup always survives. Regions that have purged the tombstone
 // cannot reject that write, and all regions must agree.
-func (c *Tx) isInCurrentGeneration(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (c *Tx) survivesLastExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unsynced() || c.Rows.lifecycle(region.Ref{Class: ev.Class(), Key: ev.Key}).LastExpiryDeletion.Admits(at, deps)
 }
 
@@ -77,8 +77,8 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 	default:
 		result, err = p.planUpdate(w, ref, expired)
 	}
-	marks := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // older builds would never clean up Lifecycle.EmptiedBy
-	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && marks && !p.recordExists(ref, w) {
+	supportsEmptiedBy := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // older builds would never clean up Lifecycle.EmptiedBy
+	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && supportsEmptiedBy && !p.recordExists(ref, w) {
 		lifecycle.EmptiedBy = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
@@ -87,17 +87,17 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 // planUpdate plans a write other than a deletion, and then any change to the record's expiry. It sets no expiry on a
 // record that does not exist. A recreated record does not inherit the expiry of the deleted one (expiry property 4).
 func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
-	if p.targetsExpiredGeneration(w, ref) {
+	if p.isLateWriteToExpiredRecord(w, ref) {
 		return p.dryRunOnEmptyRecord(w)
 	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.lifecycle(ref).Expires()
 	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresNoLaterThan(w, stored)
-	inherits := !expired && stored != "" && (near || w.Expires == "") && leavesRecordExisting(w) && !p.recordExists(ref, nil)
+	inherits := !expired && stored != "" && (near || w.Expires == "") && guaranteesRecordExists(w) && !p.recordExists(ref, nil)
 	if expired || inherits && near {
-		if p.carriesPastExpiry(w) {
-			return p.recreateExpired(w) // the write's own expiry has passed too, so the record is deleted but not recreated
+		if p.setsExpiryInPast(w) {
+			return p.recreateExpiredRecord(w) // the write's own expiry has passed too, so the record is deleted but not recreated
 		}
-		plan = (*Plan).recreateExpired
+		plan = (*Plan).recreateExpiredRecord
 	}
 	result, err := plan(p, w)
 	switch {
@@ -116,25 +116,25 @@ func (p *Plan) expiresNoLaterThan(w *region.Write, stored region.Expiry) bool {
 	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
 
-// carriesPastExpiry reports whether w sets an expiry that has already passed. Such a write must not create a record.
+// setsExpiryInPast reports whether w sets an expiry that has already passed. Such a write must not create a record.
 // Its expiry would also delete data that other regions have since written under the same key.
-func (p *Plan) carriesPastExpiry(w *region.Write) bool {
+func (p *Plan) setsExpiryInPast(w *region.Write) bool {
 	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
 }
 
-// targetsExpiredGeneration reports whether w is a delayed write to a record that has just expired. Such a write carries
+// isLateWriteToExpiredRecord reports whether w is a delayed write to a record that has just expired. Such a write carries
 // the same expiry time as that record. It must be discarded, or that expiry would delete a recreated record (expiry
 // property 1).
-func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
-	if !p.carriesPastExpiry(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
+func (p *Plan) isLateWriteToExpiredRecord(w *region.Write, ref region.Ref) bool {
+	if !p.setsExpiryInPast(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
 	}
 	expiry, _ := w.Expires.Time()
-	return slices.ContainsFunc(*p.Rows.lifecycle(ref).generationTombstones(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(expiry) })
+	return slices.ContainsFunc(*p.Rows.lifecycle(ref).winningTombstones(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(expiry) })
 }
 
-// leavesRecordExisting reports whether the record is certain to exist after w.
-func leavesRecordExisting(w *region.Write) bool {
+// guaranteesRecordExists reports whether the record is certain to exist after w.
+func guaranteesRecordExists(w *region.Write) bool {
 	switch w.Op {
 	case region.PutProfile, region.IncrCounter, region.AddTag:
 		return true
@@ -149,9 +149,9 @@ func leavesRecordExisting(w *region.Write) bool {
 //
 // Too many soft-deleted rows can make the check inconclusive. The record then counts as existing, unless its expiry
 // predates its deletion.
-func (p *Plan) recordExists(ref region.Ref, last *region.Write) bool {
-	if last != nil && (leavesRecordExisting(last) || last.Op.Deletes() || last.Op == region.RemoveOrphanedExpiry) {
-		return leavesRecordExisting(last)
+func (p *Plan) recordExists(ref region.Ref, lastWrite *region.Write) bool {
+	if lastWrite != nil && (guaranteesRecordExists(lastWrite) || lastWrite.Op.Deletes() || lastWrite.Op == region.RemoveOrphanedExpiry) {
+		return guaranteesRecordExists(lastWrite)
 	}
 	err, lifecycle := deletionRulesOf(ref.Class).checkExists(p.Tx, ref.Key), p.Rows.lifecycle(ref)
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.IsFieldSoftDeleted(lifecycle.Expiry)
@@ -167,18 +167,18 @@ func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
 	return deletionRulesOf(w.Class()).checkExists(p.Tx, w.Key)
 }
 
-// recreateExpired deletes an expired record, and then applies w to the empty record. It skips w if the expiry in w has
+// recreateExpiredRecord deletes an expired record, and then applies w to the empty record. It skips w if the expiry in w has
 // passed too.
 //
 // An invalid write deletes nothing, because another region may have extended the TTL. A valid write always deletes the
 // record, even if the write is a no-op. Otherwise such an extension could bring back data that w removes.
-func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
+func (p *Plan) recreateExpiredRecord(w *region.Write) (region.Result, error) {
 	result, err := p.dryRunOnEmptyRecord(w)
 	if err != nil {
 		return result, err
 	}
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
-	if !p.carriesPastExpiry(w) {
+	if !p.setsExpiryInPast(w) {
 		anew := *w
 		anew.BaseVersion = nil
 		result, err = rulesOf(w.Class()).plan(p, &anew)
@@ -194,7 +194,7 @@ func (p *Plan) dryRunOnEmptyRecord(w *region.Write) (region.Result, error) {
 	empty := NewRows()
 	empty.AddWriteReads(&anew)
 	empty.Text[w.Key] = text.New(nil)
-	trial := NewPlan(NewTx(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
+	trial := NewPlan(NewTx(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.maxPurgedTombstoneStamp, p.mode)
 	result, err := rulesOf(w.Class()).plan(trial, &anew)
 	if errors.Is(err, text.ErrPlace) && w.BaseVersion != nil {
 		err = text.ErrSeen
@@ -212,18 +212,18 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unsynced()}
 	ev.UsesGenerationFormat = p.Rows.Context.GenerationsEnabled
-	spared := p.prepareDeletion(&ev, lifecycle)
-	previous := *lifecycle.generationTombstones(ref.Class)
-	above := max(previous.Start(), lifecycle.LastDeletion.Stamp(), spared)
+	maxSurvivorStamp := p.prepareDeletion(&ev, lifecycle)
+	previous := *lifecycle.winningTombstones(ref.Class)
+	above := max(previous.Start(), lifecycle.LastDeletion.Stamp(), maxSurvivorStamp)
 	switch {
 	case !ev.Expired:
-		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
+		ev.Stamp = max(above, lifecycle.Expiry.Stamp, p.maxPurgedTombstoneStamp).Next(p.Entry.CommittedAt)
 	case !ev.UsesGenerationFormat:
-		ev.Stamp = max(above+1, lifecycle.nextGenerationStart())
-	case spared > 0: // the deletion must be stamped above the stored writes that would otherwise survive it
-		ev.Stamp = max(above+1, lifecycle.nextGenerationStart(), p.stampFloor+1)
+		ev.Stamp = max(above+1, lifecycle.effectiveExpiryStamp())
+	case maxSurvivorStamp > 0: // the deletion must be stamped above the stored writes that would otherwise survive it
+		ev.Stamp = max(above+1, lifecycle.effectiveExpiryStamp(), p.maxPurgedTombstoneStamp+1)
 	default:
-		start := min(lifecycle.nextGenerationStart(), crdt.StampAt(p.Now)+1) // cap at the current time, because a record may be expired slightly early
+		start := min(lifecycle.effectiveExpiryStamp(), crdt.StampAt(p.Now)+1) // cap at the current time, because a record may be expired slightly early
 		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, lifecycle.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
@@ -241,24 +241,24 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 //
 // Only writes from unsynced logs can survive by timestamp (crdt.Lifecycle.Spares). An expiry can ignore those that
 // every region has applied, because no deletion is concurrent with them.
-func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (spared crdt.Stamp) {
-	spare := func(write crdt.Register) {
+func (p *Plan) prepareDeletion(ev *region.Event, lifecycle *Lifecycle) (maxSurvivorStamp crdt.Stamp) {
+	notePossibleSurvivor := func(write crdt.Register) {
 		stable := ev.Expired && ev.UsesGenerationFormat && p.Rows.Context.Stable[write.Origin] >= write.Seq
 		if write.Origin.Unsynced() && !stable {
-			spared = max(spared, write.Stamp)
+			maxSurvivorStamp = max(maxSurvivorStamp, write.Stamp)
 		}
 	}
-	spare(lifecycle.Expiry)
+	notePossibleSurvivor(lifecycle.Expiry)
 	for _, shadow := range lifecycle.RevivableWrites {
-		spare(shadow)
+		notePossibleSurvivor(shadow)
 	}
-	deletionRulesOf(ev.RecordClass).prepareDeletion(p, ev, spare)
-	return spared
+	deletionRulesOf(ev.RecordClass).prepareDeletion(p, ev, notePossibleSurvivor)
+	return maxSurvivorStamp
 }
 
-// nextGenerationStart returns the timestamp at which the record's expiry takes effect. That is the expiry time or, for
+// effectiveExpiryStamp returns the timestamp at which the record's expiry takes effect. That is the expiry time or, for
 // an expiry in the past, the time when it was set.
-func (l *Lifecycle) nextGenerationStart() crdt.Stamp {
+func (l *Lifecycle) effectiveExpiryStamp() crdt.Stamp {
 	expiry, _ := l.Expires().Time()
 	return max(crdt.StampAt(expiry), l.Expiry.Stamp+1)
 }
@@ -276,7 +276,7 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 func (p *Plan) emitExpiry(ref region.Ref, expiry region.Expiry) region.Result {
 	lifecycle := p.Rows.lifecycle(ref)
 	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: expiry == region.NeverExpires, UsesGenerationFormat: p.Rows.Context.GenerationsEnabled}
-	ev.Stamp = max(lifecycle.generationTombstones(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
+	ev.Stamp = max(lifecycle.winningTombstones(ref.Class).Start(), lifecycle.Expiry.Stamp+1, p.maxPurgedTombstoneStamp).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(expiry)
 	}

@@ -48,7 +48,7 @@ func (c *Tx) CollectReleasedHandle(name string, release crdt.Meta) {
 	}
 }
 
-func (handleRules) join(j *stateJoiner, ours, theirs *Row) {
+func (handleRules) join(j *snapshotMerger, ours, theirs *Row) {
 	merge := crdt.JoinRegister
 	if j.hasErasures { // either replica may have garbage-collected the tombstone of a released handle
 		merge = crdt.JoinField
@@ -61,18 +61,18 @@ func (handleRules) join(j *stateJoiner, ours, theirs *Row) {
 }
 
 func (p *Plan) planHandleClaim(w *region.Write) (region.Result, error) {
-	held := p.Rows.Handle[w.Key].New
+	current := p.Rows.Handle[w.Key].New
 	switch {
-	case w.Handle.OnlyIfHeld && (held.Empty() || held.Null):
+	case w.Handle.OnlyIfHeld && (current.Empty() || current.Null):
 		return region.Result{}, fmt.Errorf("%w: handle %q has just been released", region.ErrUnavailable, w.Key)
-	case held.Empty() || held.Null:
-		result, err := p.emitHandleChange(w, held, region.Event{Value: w.Value})
+	case current.Empty() || current.Null:
+		result, err := p.emitHandleChange(w, current, region.Event{Value: w.Value})
 		result.Outcome, result.Value = region.HandleClaimed, w.Value
 		return result, err
-	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return resultFromRow(region.HandleAlreadyHeld, p.rewriteClaimInTerm(w, held)), nil
+	case current.Value == w.Value && w.Handle.ReserveFor == "":
+		return resultFromRow(region.HandleAlreadyHeld, p.rewriteClaimInTerm(w, current)), nil
 	default:
-		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, held)), nil
+		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, current)), nil
 	}
 }
 
@@ -80,42 +80,42 @@ func (p *Plan) planHandleClaim(w *region.Write) (region.Result, error) {
 // the resulting register. It does so only if the write asks for it and the claim is from an earlier term.
 //
 // Otherwise a delayed write of a deposed leader could override the claim after a client has been shown it (I10).
-func (p *Plan) rewriteClaimInTerm(w *region.Write, held crdt.Register) crdt.Register {
-	stamp := held.Stamp.NextInTerm(w.Handle.Term)
-	if !w.Handle.RewriteInCurrentTerm || stamp == held.Stamp+1 {
-		return held
+func (p *Plan) rewriteClaimInTerm(w *region.Write, current crdt.Register) crdt.Register {
+	stamp := current.Stamp.NextInTerm(w.Handle.Term)
+	if !w.Handle.RewriteInCurrentTerm || stamp == current.Stamp+1 {
+		return current
 	}
-	p.emit(region.Event{Kind: region.HandleSet, Key: w.Key, Value: held.Value, Stamp: stamp})
+	p.emit(region.Event{Kind: region.HandleSet, Key: w.Key, Value: current.Value, Stamp: stamp})
 	return p.Rows.Handle[w.Key].New
 }
 
 func (p *Plan) planHandleRelease(w *region.Write) (region.Result, error) {
-	held := p.Rows.Handle[w.Key].New
+	current := p.Rows.Handle[w.Key].New
 	switch {
-	case held.Empty():
+	case current.Empty():
 		return region.Result{Outcome: region.HandleFree}, nil
-	case held.Null:
-		return resultFromRow(region.HandleFree, held), nil
-	case held.Value != w.Value:
-		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, held)), nil
+	case current.Null:
+		return resultFromRow(region.HandleFree, current), nil
+	case current.Value != w.Value:
+		return resultFromRow(region.HandleTaken, p.rewriteClaimInTerm(w, current)), nil
 	default:
-		return p.emitHandleChange(w, held, region.Event{Null: true})
+		return p.emitHandleChange(w, current, region.Event{Null: true})
 	}
 }
 
 // emitHandleChange emits the event that claims or releases a handle (unique name). If the write only prepares an atomic
 // batch, it emits a reservation instead. Leader terms act as fencing tokens: the write fails if the handle was already
 // written in a later term (I10).
-func (p *Plan) emitHandleChange(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
+func (p *Plan) emitHandleChange(w *region.Write, current crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
-		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Encode()}
+		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: current.Value, ReservedFor: w.Handle.ReserveFor}.Encode()}
 	}
-	ev.Key, ev.Stamp = w.Key, p.nextStamp(held)
+	ev.Key, ev.Stamp = w.Key, p.nextStamp(current)
 	if w.Handle.Term > 0 {
-		if held.Stamp.After(w.Handle.Term) {
-			return region.Result{}, &region.StaleTermError{Name: w.Key, Term: held.Stamp.Term()}
+		if current.Stamp.After(w.Handle.Term) {
+			return region.Result{}, &region.StaleTermError{Name: w.Key, Term: current.Stamp.Term()}
 		}
-		ev.Stamp = held.Stamp.NextInTerm(w.Handle.Term)
+		ev.Stamp = current.Stamp.NextInTerm(w.Handle.Term)
 	}
 	return p.emit(ev), nil
 }

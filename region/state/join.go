@@ -25,8 +25,8 @@ type JoinInput struct {
 //   - Roll back all batches after an error.
 //   - Stamp later writes above the snapshot's StampFloor, so that they win against tombstones that the peer has purged.
 //   - Reconcile the ledger's event counts with the rows (I9). Join counts only writes that lost to a concurrent write.
-func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *LedgerDelta) error) error {
-	j := &stateJoiner{Tx: NewTx(self, NewRows()), ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
+func Join(localRegion string, ours, theirs JoinInput, batchSize int, write func(*Rows, *LedgerDelta) error) error {
+	j := &snapshotMerger{Tx: NewTx(localRegion, NewRows()), ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.NewestAppliedFormat, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
 		if err != nil {
@@ -35,13 +35,13 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 		if err := j.join(&p); err != nil {
 			return err
 		}
-		if j.pendingRowCount() < size {
+		if j.pendingRowCount() < batchSize {
 			continue
 		}
 		if err := write(j.Rows, &j.Ledger); err != nil {
 			return err
 		}
-		j.Tx, j.pendingTextChars = NewTx(self, NewRows()), 0
+		j.Tx, j.pendingTextChars = NewTx(localRegion, NewRows()), 0
 	}
 	if j.finishRecord(); j.pendingRowCount() == 0 && j.Rows.NewestAppliedFormat == 0 {
 		return nil
@@ -49,23 +49,23 @@ func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Ledg
 	return write(j.Rows, &j.Ledger)
 }
 
-// stateJoiner is a transaction that merges a peer's snapshot into the local state, instead of applying events.
-type stateJoiner struct {
+// snapshotMerger is a transaction that merges a peer's snapshot into the local state, instead of applying events.
+type snapshotMerger struct {
 	*Tx
 	ourVersion, theirVersion crdt.Vector
 	hasDeletions             bool // true if the local state or the peer's snapshot may have applied a deletion
 	hasErasures              bool // true if the local state or the peer's snapshot may have applied an erasure
 	pendingTextChars         int  // the number of characters in the changed texts of this batch
-	currentRecord            joinedRecord
+	currentRecord            recordBeingMerged
 }
 
 // pendingRowCount estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
 // not always change a row.
-func (j *stateJoiner) pendingRowCount() int {
+func (j *snapshotMerger) pendingRowCount() int {
 	return j.Rows.Len() + len(j.Ledger.Conflicts) + j.pendingTextChars/10
 }
 
-func (j *stateJoiner) join(p *rowPair) error {
+func (j *snapshotMerger) join(p *rowPair) error {
 	rules := rulesOf(p.ours.Class)
 	if rules == nil {
 		return fmt.Errorf("join %s: this region does not know the class: upgrade it", &p.ours)
@@ -73,9 +73,9 @@ func (j *stateJoiner) join(p *rowPair) error {
 	r := &j.currentRecord
 	if r.Ref != p.ours.ref() {
 		j.finishRecord()
-		*r = joinedRecord{Ref: p.ours.ref()}
+		*r = recordBeingMerged{Ref: p.ours.ref()}
 	}
-	r.theirsHasData = r.theirsHasData || p.theirsHasData
+	r.peerHasDataRows = r.peerHasDataRows || p.peerHasDataRows
 	if p.ours.LifecycleRowName == "" {
 		j.mergeLifecycles()
 		rules.join(j, &p.ours, &p.theirs)
@@ -90,8 +90,8 @@ func (j *stateJoiner) join(p *rowPair) error {
 }
 
 // setIfChanged records a change of the row with the given key, if its new value differs from its old value.
-func setIfChanged[K comparable](cells map[K]*RowChange[crdt.Register], key K, was, now crdt.Register) {
-	if now != was {
-		cells[key] = &RowChange[crdt.Register]{Old: was, New: now}
+func setIfChanged[K comparable](cells map[K]*RowChange[crdt.Register], key K, oldValue, newValue crdt.Register) {
+	if newValue != oldValue {
+		cells[key] = &RowChange[crdt.Register]{Old: oldValue, New: newValue}
 	}
 }

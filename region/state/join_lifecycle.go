@@ -7,19 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// joinedRecord is the record that is currently being merged with a peer's snapshot. Its deletion and expiry metadata is
+// recordBeingMerged is the record that is currently being merged with a peer's snapshot. Its deletion and expiry metadata is
 // read before its data rows.
-type joinedRecord struct {
+type recordBeingMerged struct {
 	region.Ref
 	ours, theirs     Lifecycle
 	joinedLifecycle  Lifecycle
 	lifecyclesMerged bool
-	theirsHasData    bool // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
+	peerHasDataRows  bool // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
 }
 
-// generationTombstones returns the record's latest deletion after the two replicas have been merged.
-func (r *joinedRecord) generationTombstones() crdt.Lifecycle {
-	return *r.joinedLifecycle.generationTombstones(r.Class)
+// winningTombstones returns the record's latest deletion after the two replicas have been merged.
+func (r *recordBeingMerged) winningTombstones() crdt.Lifecycle {
+	return *r.joinedLifecycle.winningTombstones(r.Class)
 }
 
 // mergeLifecycles merges the current record's deletion and expiry metadata from both replicas. Repeated calls do
@@ -28,21 +28,21 @@ func (r *joinedRecord) generationTombstones() crdt.Lifecycle {
 // The tombstone of the latest deletion is dropped if either replica has garbage-collected it; see tombstoneCollected.
 // Other tombstones are kept, and collected again later. The EmptiedBy marker is dropped, because the peer may have
 // added data to the record.
-func (j *stateJoiner) mergeLifecycles() {
+func (j *snapshotMerger) mergeLifecycles() {
 	r := &j.currentRecord
 	if r.lifecyclesMerged {
 		return
 	}
 	r.lifecyclesMerged, r.joinedLifecycle = true, Lifecycle{LastDeletion: r.ours.LastDeletion.Join(r.theirs.LastDeletion), LastExpiryDeletion: r.ours.LastExpiryDeletion.Join(r.theirs.LastExpiryDeletion)}
-	if tombstoneCollected(r.generationTombstones(), *r.ours.generationTombstones(r.Class), j.ourVersion) || tombstoneCollected(r.generationTombstones(), *r.theirs.generationTombstones(r.Class), j.theirVersion) {
-		*r.joinedLifecycle.generationTombstones(r.Class) = nil
+	if tombstoneCollected(r.winningTombstones(), *r.ours.winningTombstones(r.Class), j.ourVersion) || tombstoneCollected(r.winningTombstones(), *r.theirs.winningTombstones(r.Class), j.theirVersion) {
+		*r.joinedLifecycle.winningTombstones(r.Class) = nil
 	}
 	for _, side := range []struct {
 		lifecycle *Lifecycle
 		at        crdt.Vector
 	}{{&r.ours, j.ourVersion}, {&r.theirs, j.theirVersion}} {
 		for field, shadow := range side.lifecycle.RevivableWrites {
-			if r.generationTombstones().CoveredBy(side.at) {
+			if r.winningTombstones().CoveredBy(side.at) {
 				r.joinedLifecycle.addRevivableWrite(field, shadow)
 			}
 		}
@@ -59,32 +59,32 @@ func (j *stateJoiner) mergeLifecycles() {
 //
 // A merge must not restore that tombstone, because the replica may have purged newer ones too. The next expiry would be
 // stamped just above the restored tombstone, and would lose to those newer deletions.
-func tombstoneCollected(generation, stored crdt.Lifecycle, applied crdt.Vector) bool {
-	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
+func tombstoneCollected(latestDeletion, stored crdt.Lifecycle, applied crdt.Vector) bool {
+	return len(stored) == 0 && !slices.ContainsFunc(latestDeletion, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
-// sidesMissingDeletion reports which of the two replicas have not applied the current record's latest deletion.
-func (j *stateJoiner) sidesMissingDeletion() (ours, theirs bool) {
-	return !j.currentRecord.generationTombstones().CoveredBy(j.ourVersion), !j.currentRecord.generationTombstones().CoveredBy(j.theirVersion)
+// replicasMissingDeletion reports which of the two replicas have not applied the current record's latest deletion.
+func (j *snapshotMerger) replicasMissingDeletion() (ours, theirs bool) {
+	return !j.currentRecord.winningTombstones().CoveredBy(j.ourVersion), !j.currentRecord.winningTombstones().CoveredBy(j.theirVersion)
 }
 
 // survivingWrites returns the local and the peer's register for a field, after applying the record's latest deletion to
 // whichever replica had missed it.
-func (j *stateJoiner) survivingWrites(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
+func (j *snapshotMerger) survivingWrites(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
 	r := &j.currentRecord
-	we, they := j.sidesMissingDeletion()
+	we, they := j.replicasMissingDeletion()
 	if we {
-		ours = r.ours.survivingWrite(field, ours, r.generationTombstones())
+		ours = r.ours.survivingWrite(field, ours, r.winningTombstones())
 	}
 	if they {
-		theirs = r.theirs.survivingWrite(field, theirs, r.generationTombstones())
+		theirs = r.theirs.survivingWrite(field, theirs, r.winningTombstones())
 	}
 	return ours, theirs
 }
 
 // finishRecord adds the current record's lifecycle to the output if it has changed. It is called after the record's
 // last row.
-func (j *stateJoiner) finishRecord() {
+func (j *snapshotMerger) finishRecord() {
 	r := &j.currentRecord
 	j.mergeLifecycles()
 	for range ChangedLifecycleRows(&r.ours, &r.joinedLifecycle) {
@@ -96,7 +96,7 @@ func (j *stateJoiner) finishRecord() {
 
 // joinRegister merges the two registers of a profile or of a prefs field, and records any loss. The result is empty if
 // neither write survives.
-func (j *stateJoiner) joinRegister(ours, theirs *Row) crdt.Register {
+func (j *snapshotMerger) joinRegister(ours, theirs *Row) crdt.Register {
 	a, b := j.survivingWrites(ours.MemberName, ours.Register, theirs.Register)
 	if was := ours.Register; a != was && !j.currentRecord.joinedLifecycle.LastDeletion.Saw(was.Meta) {
 		j.recordLossToDeletion(ours.Class, ours.member(), was, j.currentRecord.joinedLifecycle.LastDeletion[0].Meta)

@@ -56,10 +56,10 @@ const (
 // name, so it cannot collide with a real field.
 const expiryPseudoField = "\t"
 
-// generationTombstones returns a pointer to the tombstone that suppresses concurrent writes to the record: LastDeletion
+// winningTombstones returns a pointer to the tombstone that suppresses concurrent writes to the record: LastDeletion
 // or LastExpiryDeletion, depending on the data class.
-func (l *Lifecycle) generationTombstones(class region.Class) *crdt.Lifecycle {
-	if deletionWins(class) {
+func (l *Lifecycle) winningTombstones(class region.Class) *crdt.Lifecycle {
+	if deletionBeatsConcurrentWrites(class) {
 		return &l.LastDeletion
 	}
 	return &l.LastExpiryDeletion
@@ -107,8 +107,8 @@ func (l *Lifecycle) EncodeAsRegisters() map[string]crdt.Register {
 }
 
 // MergeEncodedRegister decodes one of the registers that EncodeAsRegisters returns, and merges it into the lifecycle.
-func (l *Lifecycle) MergeEncodedRegister(part string, r crdt.Register) {
-	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
+func (l *Lifecycle) MergeEncodedRegister(rowName string, r crdt.Register) {
+	switch kind, field, _ := strings.Cut(rowName, ":"); kind + ":" {
 	case deletionRowPrefix:
 		l.LastDeletion = l.LastDeletion.Join(crdt.Lifecycle{parseDeletion(r)})
 	case expiryDeletionRowPrefix:
@@ -157,9 +157,9 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 
 // ChangedLifecycleRows compares two versions of a record's Lifecycle, and yields the name and new value of each stored
 // row that differs. A removed row is yielded as an empty register.
-func ChangedLifecycleRows(was, now *Lifecycle) iter.Seq2[string, crdt.Register] {
+func ChangedLifecycleRows(previous, current *Lifecycle) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
-		before, after := was.EncodeAsRegisters(), now.EncodeAsRegisters()
+		before, after := previous.EncodeAsRegisters(), current.EncodeAsRegisters()
 		for part := range before {
 			if _, remains := after[part]; !remains && !yield(part, crdt.Register{}) {
 				return
@@ -191,9 +191,9 @@ func (l *Lifecycle) keepLoserIfRevivable(field string, loss crdt.Loss) {
 
 // survivingWrite returns the write to a field that survives the given deletion. It tries the field's current register
 // r, and then the overwritten write in RevivableWrites. It returns an empty register if neither survives.
-func (l *Lifecycle) survivingWrite(field string, r crdt.Register, later crdt.Lifecycle) crdt.Register {
+func (l *Lifecycle) survivingWrite(field string, r crdt.Register, tombstones crdt.Lifecycle) crdt.Register {
 	for _, write := range []crdt.Register{r, l.RevivableWrites[field]} {
-		if later.Spares(write.Meta) {
+		if tombstones.Spares(write.Meta) {
 			return write
 		}
 	}

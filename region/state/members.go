@@ -23,9 +23,9 @@ const (
 	maxScannedRowsPerRecord, maxScannedRowsPerTx = 1000, 10_000
 )
 
-// requestMembers requests that up to n of the record's tags or fields be loaded, in addition to those that the
-// transaction changes. ResolveMembers later looks up their names.
-func (r *Rows) requestMembers(ref region.Ref, n int) {
+// requestMemberListing requests that up to n of the record's tags or fields be loaded, in addition to those that the
+// transaction changes. AddRequestedMembersToReadSet later looks up their names.
+func (r *Rows) requestMemberListing(ref region.Ref, n int) {
 	if r.fullyLoadedRecords[ref] {
 		return
 	}
@@ -57,10 +57,10 @@ type MemberLister interface {
 	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
 }
 
-// ResolveMembers lists the tags or fields of the records that the transaction may delete or check for existence, and
+// AddRequestedMembersToReadSet lists the tags or fields of the records that the transaction may delete or check for existence, and
 // adds them to the read set. The store calls it before it loads the rows.
-func (r *Rows) ResolveMembers(from MemberLister) error {
-	if len(r.memberListLimits)+len(r.pendingDeletions) == 0 {
+func (r *Rows) AddRequestedMembersToReadSet(from MemberLister) error {
+	if len(r.memberListLimits)+len(r.pendingPrefsDeletions) == 0 {
 		return nil
 	}
 	if err := r.addSurvivingFieldReads(from); err != nil {
@@ -75,10 +75,10 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 		needed[ref] += len(changed[ref])
 		limits[ref] = needed[ref]
 	}
-	for ref := range r.pendingDeletions {
-		limits[ref] = max(limits[ref], 1+max(r.purgedRowLimit()/len(r.pendingDeletions), min(minPurgedRowsPerRecord, r.purgedRowLimit())))
+	for ref := range r.pendingPrefsDeletions {
+		limits[ref] = max(limits[ref], 1+max(r.purgedRowLimit()/len(r.pendingPrefsDeletions), min(minPurgedRowsPerRecord, r.purgedRowLimit())))
 	}
-	r.memberListLimits, r.pendingDeletions = nil, nil
+	r.memberListLimits, r.pendingPrefsDeletions = nil, nil
 	found, err := from.FirstMembers(limits)
 	for ref := range limits {
 		names := found[ref]
@@ -97,11 +97,11 @@ func (r *Rows) ResolveMembers(from MemberLister) error {
 // addSurvivingFieldReads adds to the read set the fields that may survive their record's deletion
 // (crdt.Lifecycle.Spares). These fields cannot be soft-deleted in bulk.
 func (r *Rows) addSurvivingFieldReads(from MemberLister) error {
-	if len(r.loadFieldsWrittenAfter) == 0 || len(r.pendingDeletions) == 0 {
+	if len(r.loadFieldsWrittenAfter) == 0 || len(r.pendingPrefsDeletions) == 0 {
 		return nil
 	}
 	var keys []string
-	for ref := range r.pendingDeletions {
+	for ref := range r.pendingPrefsDeletions {
 		keys = append(keys, ref.Key)
 	}
 	fields, err := from.FieldsAfter(keys, r.loadFieldsWrittenAfter)
@@ -138,12 +138,12 @@ func (c *Tx) loadedMemberNames(class region.Class, key string) []string {
 
 // checkHasLiveMember returns nil if the record has a tag or field that is not deleted, and region.ErrNotFound if it has
 // none. It returns a region.RetryLaterError if too few rows were loaded to be certain.
-func (c *Tx) checkHasLiveMember(ref region.Ref, row func(Member) (stored, left bool)) error {
+func (c *Tx) checkHasLiveMember(ref region.Ref, memberState func(Member) (stored, live bool)) error {
 	rows := 0
 	for _, name := range c.loadedMemberNames(ref.Class, ref.Key) {
 		c.purgeSoftDeleted(ref.Class, Member{ref.Key, name})
-		stored, left := row(Member{ref.Key, name})
-		if left {
+		stored, live := memberState(Member{ref.Key, name})
+		if live {
 			return nil
 		}
 		if stored {

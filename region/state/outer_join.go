@@ -9,8 +9,8 @@ import (
 // rowPair holds the rows that two states have for the same key. If one state lacks the row, only the key fields of its
 // Row are set.
 type rowPair struct {
-	ours, theirs  Row
-	theirsHasData bool // true if the peer's snapshot has data rows for this record at or directly after this key
+	ours, theirs    Row
+	peerHasDataRows bool // true if the peer's snapshot has data rows for this record at or directly after this key
 }
 
 // outerJoin yields the full outer join of two sorted sequences of rows. It stops with an error if either sequence fails
@@ -57,29 +57,29 @@ type rowCursor struct {
 	err         error
 }
 
-func newCursor(whose string, rows iter.Seq2[Row, error]) (c *rowCursor, stop func()) {
-	c = &rowCursor{sideName: whose}
+func newCursor(sideName string, rows iter.Seq2[Row, error]) (c *rowCursor, stop func()) {
+	c = &rowCursor{sideName: sideName}
 	c.pullNextRow, stop = iter.Pull2(rows)
 	c.advance()
 	return c, stop
 }
 
 // advance returns the current row and moves to the next.
-func (c *rowCursor) advance() (passed Row) {
+func (c *rowCursor) advance() (consumed Row) {
 	if c.row != nil {
-		passed = *c.row
+		consumed = *c.row
 	}
 	next, err, more := c.pullNextRow()
 	c.row = nil
 	switch {
 	case err != nil:
 		c.err = fmt.Errorf("read %s rows: %w", c.sideName, err)
-	case more && next.Compare(&passed) <= 0:
-		c.err = fmt.Errorf("read %s rows: %s comes after %s", c.sideName, &next, &passed)
+	case more && next.Compare(&consumed) <= 0:
+		c.err = fmt.Errorf("read %s rows: %s comes after %s", c.sideName, &next, &consumed)
 	case more:
 		c.row = &next
 	}
-	return passed
+	return consumed
 }
 
 // compare orders cursors by their current rows. An exhausted cursor sorts last.

@@ -30,16 +30,16 @@ type Plan struct {
 	EscrowAccounts      region.EscrowAccounts
 	PurgedTextDeletions *PurgedTextDeletions // the text deletions whose tombstones were collected; may be nil
 
-	stampFloor crdt.Stamp
-	mode       ClockMode
-	inBatch    bool // true while the writes of an atomic batch are being planned
+	maxPurgedTombstoneStamp crdt.Stamp
+	mode                    ClockMode
+	inBatch                 bool // true while the writes of an atomic batch are being planned
 }
 
 // NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
 // physical time. maxPurgedStamp is an upper bound on the stamps of all tombstones that this region has collected.
-func NewPlan(c *Tx, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
+func NewPlan(c *Tx, entry region.Entry, maxPurgedStamp crdt.Stamp, mode ClockMode) *Plan {
 	c.localOrigin = entry.Origin
-	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}
+	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, maxPurgedTombstoneStamp: maxPurgedStamp, mode: mode}
 }
 
 // VectorAfterCommit returns the version vector that the region will have applied once the entry is committed.
@@ -84,7 +84,7 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 		}
 		return p.replayResult(w, once.New.Result), nil
 	}
-	if err := p.checkErasures(w); err != nil {
+	if err := p.checkAllowedByErasures(w); err != nil {
 		return region.Result{}, err
 	}
 	result, err := plan(p, w)
@@ -99,13 +99,13 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 //
 // The exception is a claim of a handle (unique name) that never reached a quorum and then lost to another client's
 // claim. The other claim has been acknowledged, so the retry must report the handle as taken (I10).
-func (p *Plan) replayResult(w *region.Write, first region.Result) region.Result {
-	if w.Handle.Term > 0 && first.Outcome == region.HandleClaimed {
-		if held := region.ParseHandleState(p.Rows.Handle[w.Key].New); held.Claimant != "" && held.Claimant != w.Value {
-			return region.Result{Outcome: region.HandleTaken, Value: held.Claimant, Position: held.WrittenAt}
+func (p *Plan) replayResult(w *region.Write, original region.Result) region.Result {
+	if w.Handle.Term > 0 && original.Outcome == region.HandleClaimed {
+		if current := region.ParseHandleState(p.Rows.Handle[w.Key].New); current.Claimant != "" && current.Claimant != w.Value {
+			return region.Result{Outcome: region.HandleTaken, Value: current.Claimant, Position: current.WrittenAt}
 		}
 	}
-	return first
+	return original
 }
 
 // emit appends ev to the entry and applies it to the rows. If the key is pinned, the entry gets only a placeholder, so
@@ -120,7 +120,7 @@ func (p *Plan) emit(ev region.Event) region.Result {
 		*last = region.Event{Kind: region.PinnedPlaceholder, RecordClass: ev.Class()}
 		e.PinnedRecords = append(e.PinnedRecords, region.Ref{Class: ev.Class(), Key: ev.Key})
 	} else if ev.Erasure != nil {
-		last.Erasure = ev.Erasure.WithoutPinned(p.Pins)
+		last.Erasure = ev.Erasure.WithoutPinnedKeys(p.Pins)
 	}
 	return region.Result{Outcome: region.Done, Position: region.Position{Origin: e.Origin, Seq: e.Seq}}
 }

@@ -32,7 +32,7 @@ func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 			continue
 		}
 		if gone {
-			old.Stamp = max(old.Stamp, p.stampFloor)
+			old.Stamp = max(old.Stamp, p.maxPurgedTombstoneStamp)
 		}
 		result = p.emit(region.Event{
 			Kind: region.PrefSet, Key: w.Key, Member: f.Name, Value: f.Value, Null: f.Null, Stamp: p.nextStamp(old),
@@ -51,10 +51,10 @@ func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 //
 // If the peer has removed the field and purged its tombstone, join stores a new tombstone. An empty object exists only
 // as long as it has a field tombstone, so dropping the row could delete the object.
-func (prefsRules) join(j *stateJoiner, ours, theirs *Row) {
+func (prefsRules) join(j *snapshotMerger, ours, theirs *Row) {
 	now := j.joinRegister(ours, theirs)
-	behind, _ := j.sidesMissingDeletion()
-	if now.Empty() && !ours.Register.Empty() && !behind && (j.currentRecord.theirsHasData || !j.hasDeletions) {
+	behind, _ := j.replicasMissingDeletion()
+	if now.Empty() && !ours.Register.Empty() && !behind && (j.currentRecord.peerHasDataRows || !j.hasDeletions) {
 		now = j.replacementTombstone(ours.Register)
 	}
 	setIfChanged(j.Rows.Prefs, ours.member(), ours.Register, now)
@@ -62,7 +62,7 @@ func (prefsRules) join(j *stateJoiner, ours, theirs *Row) {
 
 // replacementTombstone recreates a field's tombstone that the peer has purged. r is the removed value. The result gets
 // the lowest timestamp that the original can have had, so that it cannot win against newer writes.
-func (j *stateJoiner) replacementTombstone(r crdt.Register) crdt.Register {
+func (j *snapshotMerger) replacementTombstone(r crdt.Register) crdt.Register {
 	switch {
 	case j.hasDeletions:
 		r.Stamp = 0
@@ -73,44 +73,44 @@ func (j *stateJoiner) replacementTombstone(r crdt.Register) crdt.Register {
 	return r
 }
 
-func (prefsRules) addDeletionReads(r *Rows, key string, mayHide bool) {
+func (prefsRules) addDeletionReads(r *Rows, key string, maySoftDelete bool) {
 	ref := region.Ref{Class: region.Prefs, Key: key}
-	if !mayHide {
-		r.requestMembers(ref, math.MaxInt32)
+	if !maySoftDelete {
+		r.requestMemberListing(ref, math.MaxInt32)
 	} else if !r.fullyLoadedRecords[ref] {
-		addToSet(&r.pendingDeletions, ref)
+		addToSet(&r.pendingPrefsDeletions, ref)
 	}
 }
 
 func (prefsRules) addExistenceReads(r *Rows, key string) {
-	r.requestMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
+	r.requestMemberListing(region.Ref{Class: region.Prefs, Key: key}, 1)
 }
 
 func (prefsRules) checkExists(c *Tx, key string) error {
-	return c.checkHasLiveMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
+	return c.checkHasLiveMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, live bool) {
 		return !c.Rows.Prefs[m].Old.Empty(), !c.Rows.Prefs[m].New.Empty()
 	})
 }
 
-func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register)) {
+func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, notePossibleSurvivor func(crdt.Register)) {
 	for _, field := range p.loadedMemberNames(region.Prefs, ev.Key) {
-		spare(p.Rows.Prefs[Member{ev.Key, field}].New)
+		notePossibleSurvivor(p.Rows.Prefs[Member{ev.Key, field}].New)
 	}
 }
 
-func (prefsRules) applyDeletion(c *Tx, d *deletion) {
+func (prefsRules) applyDeletion(c *Tx, d *deletionInProgress) {
 	fields := c.loadedMemberNames(region.Prefs, d.Key)
 	for _, field := range fields { // finish any earlier deletion first, so that its fields are not attributed to this one
 		c.purgeSoftDeleted(region.Prefs, Member{d.Key, field})
 	}
-	if !d.beginGeneration() {
+	if !d.storeTombstoneIfNewest() {
 		return
 	}
 	for _, field := range fields {
-		c.clearRegister(d, field, c.Rows.Prefs[Member{d.Key, field}])
+		c.applyDeletionToRegister(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
 	if !c.Rows.fullyLoadedRecords[d.Ref] {
 		d.lifecycle.softDeleteUpTo(c.Rows.Context.softDeletableUpTo(d.Deletion))
-		d.lifecycle.LateWriteThreshold = d.lateWriteThreshold(c.localRegion)
+		d.lifecycle.LateWriteThreshold = d.remoteExpiryStamp(c.localRegion)
 	}
 }

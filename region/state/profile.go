@@ -20,7 +20,7 @@ func (profileRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vecto
 	return true
 }
 
-func (profileRules) join(j *stateJoiner, ours, theirs *Row) {
+func (profileRules) join(j *snapshotMerger, ours, theirs *Row) {
 	setIfChanged(j.Rows.Profile, ours.Key, ours.Register, j.joinRegister(ours, theirs))
 }
 
@@ -30,12 +30,12 @@ func (profileRules) checkExists(c *Tx, key string) error {
 	return notFoundUnless(!c.Rows.Profile[key].New.Empty())
 }
 
-func (profileRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register)) {
-	spare(p.Rows.Profile[ev.Key].New)
+func (profileRules) prepareDeletion(p *Plan, ev *region.Event, notePossibleSurvivor func(crdt.Register)) {
+	notePossibleSurvivor(p.Rows.Profile[ev.Key].New)
 }
 
-func (profileRules) applyDeletion(c *Tx, d *deletion) {
-	if d.beginGeneration() {
-		c.clearRegister(d, "", c.Rows.Profile[d.Key])
+func (profileRules) applyDeletion(c *Tx, d *deletionInProgress) {
+	if d.storeTombstoneIfNewest() {
+		c.applyDeletionToRegister(d, "", c.Rows.Profile[d.Key])
 	}
 }

@@ -59,14 +59,14 @@ func (r *Rows) addLocalDeletionReads(ref region.Ref) {
 
 // addDeletionReads adds the rows needed to delete a record to the read set. They include the concurrent writes that may
 // survive the deletion. deletionDeps is the version vector that the deletion has observed.
-func (r *Rows) addDeletionReads(ref region.Ref, generational bool, seen crdt.Vector) {
-	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, generational)
+func (r *Rows) addDeletionReads(ref region.Ref, maySoftDelete bool, deletionDeps crdt.Vector) {
+	deletionRulesOf(ref.Class).addDeletionReads(r, ref.Key, maySoftDelete)
 	for log, applied := range r.Context.Applied {
-		if last, listed := r.loadFieldsWrittenAfter[log]; log.Unsynced() && seen[log] < applied && (!listed || seen[log] < last) {
+		if last, listed := r.loadFieldsWrittenAfter[log]; log.Unsynced() && deletionDeps[log] < applied && (!listed || deletionDeps[log] < last) {
 			if r.loadFieldsWrittenAfter == nil {
 				r.loadFieldsWrittenAfter = crdt.Vector{}
 			}
-			r.loadFieldsWrittenAfter[log] = seen[log]
+			r.loadFieldsWrittenAfter[log] = deletionDeps[log]
 		}
 	}
 }
@@ -98,7 +98,7 @@ func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 			r.addSingleExpiryReads(line, now)
 		}
 	}
-	return len(r.memberListLimits)+len(r.pendingDeletions) > 0
+	return len(r.memberListLimits)+len(r.pendingPrefsDeletions) > 0
 }
 
 func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
@@ -114,14 +114,14 @@ func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	}
 	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.KeyAlreadyUsed()
 	expires := lifecycle.Expires() != "" || r.pendingExpiries[ref] != ""
-	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && leavesRecordExisting(w) && !near)) {
+	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && guaranteesRecordExists(w) && !near)) {
 		return
 	}
 	if !w.MustExist {
 		rules.addExistenceReads(r, w.Key)
 	}
 	if len(lifecycle.SoftDeletedUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
-		r.requestMembers(ref, 0)
+		r.requestMemberListing(ref, 0)
 		addToSet(&r.needsExistenceScan, ref)
 	}
 }

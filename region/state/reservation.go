@@ -12,20 +12,20 @@ import (
 // That write uses the reservation's timestamp plus one. No other write can have this timestamp, because an owner never
 // writes a reserved handle, and every later leader knows the reservation.
 
-// checkReserved verifies that every handle (unique name) in an atomic batch is still reserved for that batch. Otherwise
-// it returns region.ErrContended.
-func (p *Plan) checkReserved(batch *region.Write) error {
+// checkHandlesStillReserved verifies that every handle (unique name) in an atomic batch is still reserved for that batch. Otherwise
+// it returns region.ErrHandleContended.
+func (p *Plan) checkHandlesStillReserved(batch *region.Write) error {
 	for line := range batch.SingleWrites() {
 		if line.Class() == region.Handle && !p.isReserved(line) {
-			return region.ErrContended
+			return region.ErrHandleContended
 		}
 	}
 	return nil
 }
 
 func (p *Plan) isReserved(w *region.Write) bool {
-	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
-	return held.ReservedFor != "" && held.WrittenAt == w.Handle.Reservation
+	current := region.ParseHandleState(p.Rows.Handle[w.Key].New)
+	return current.ReservedFor != "" && current.WrittenAt == w.Handle.Reservation
 }
 
 // commitReservation claims or releases a handle (unique name) that an atomic batch has reserved. It checks nothing,
@@ -40,11 +40,11 @@ func (p *Plan) commitReservation(w *region.Write) region.Result {
 // abortReservation restores the handle's state from before the reservation, unless the reservation is already resolved.
 // In both cases the result carries the log position of the resulting row.
 func (p *Plan) abortReservation(w *region.Write) region.Result {
-	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
+	current := region.ParseHandleState(p.Rows.Handle[w.Key].New)
 	if !p.isReserved(w) {
-		return region.Result{Outcome: region.Done, Position: held.WrittenAt}
+		return region.Result{Outcome: region.Done, Position: current.WrittenAt}
 	}
-	return p.resolveReservation(w.Key, held.Claimant)
+	return p.resolveReservation(w.Key, current.Claimant)
 }
 
 func (p *Plan) resolveReservation(name, claimant string) region.Result {

@@ -22,9 +22,9 @@ type classRules interface {
 	// apply merges an event into its row. It returns true if the event remains identifiable, like a register write, so
 	// that the ledger can count its later outcome. It returns false if the event is folded into an aggregate, like a
 	// counter increment.
-	apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
+	apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (remainsIdentifiable bool)
 	// join merges two rows of one key, either of which may be empty.
-	join(j *stateJoiner, ours, theirs *Row)
+	join(j *snapshotMerger, ours, theirs *Row)
 }
 
 // rulesOf returns the rules of class c, or nil if this build does not know the class.
@@ -110,7 +110,7 @@ type Rows struct {
 	Context TxContext
 
 	memberListLimits       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
-	pendingDeletions       map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
+	pendingPrefsDeletions  map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
 	needsExistenceScan     map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
 	existenceScanLimit     int                          // the maximum number of tags or fields that an existence check scans in one record
 	loadFieldsWrittenAfter crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
@@ -178,8 +178,8 @@ func (r *Row) keyOnly() Row {
 	return Row{Class: r.Class, Key: r.Key, MemberName: r.MemberName, LifecycleRowName: r.LifecycleRowName}
 }
 
-// deletionWins reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
+// deletionBeatsConcurrentWrites reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
 // deletion removes only the writes that it had observed.
-func deletionWins(class region.Class) bool {
+func deletionBeatsConcurrentWrites(class region.Class) bool {
 	return class == region.Profile || class == region.Prefs || class == region.Text
 }

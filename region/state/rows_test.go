@@ -55,7 +55,7 @@ func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).softDeleteUpTo(crdt.Vector{{Region: "us"}: 1})
 			rows.AddExpiryReads(w, time.Now())
 		}
-		if err := rows.ResolveMembers(endless{}); err != nil || len(rows.Prefs) != want {
+		if err := rows.AddRequestedMembersToReadSet(endless{}); err != nil || len(rows.Prefs) != want {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
 		}
 		if _, later := errors.AsType[*region.RetryLaterError](hiddenOnly(rows)); !later {

@@ -62,7 +62,7 @@ func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error
 	case region.ReleaseFrozenStock:
 		return p.releaseFrozenUnits(w, units)
 	}
-	return p.distributeUnits(w), nil
+	return p.distributeNewStock(w), nil
 }
 
 // transferAmount returns the number of units that an account with the given balance transfers for the request w.
@@ -74,10 +74,10 @@ func transferAmount(w *region.Write, balance int64) int64 {
 	return min(balance, max(n, w.Amount))
 }
 
-// distributeUnits returns the changes that add w.Amount units of stock and transfer an equal part to each available
+// distributeNewStock returns the changes that add w.Amount units of stock and transfer an equal part to each available
 // peer. In an atomic batch all units remain in the local escrow account, because a later write of the batch may sell
 // them.
-func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
+func (p *Plan) distributeNewStock(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.Amount}
 	for _, peer := range p.EscrowAccounts.Peers {
 		if peer.Available && peer.LogVerified && !p.inBatch && !p.Pins.IsPinned(region.Stock, w.Key) {
@@ -93,7 +93,7 @@ func (p *Plan) releaseFrozenUnits(w *region.Write, units map[crdt.Origin]int64) 
 	if frozen := p.EscrowAccounts.StockLevel(units).FrozenUnits; frozen < w.Amount {
 		return nil, fmt.Errorf("%w: %d", region.ErrTooFewFrozenUnits, frozen)
 	}
-	moves := p.distributeUnits(w)
+	moves := p.distributeNewStock(w)
 	for account, n := range units {
 		if p.EscrowAccounts.IsFrozen(account) {
 			moves[crdt.Line{Move: crdt.Counted, Other: account}] = n
@@ -108,7 +108,7 @@ func (stockRules) apply(c *Tx, ev *region.Event, _ crdt.Meta, _ crdt.Vector) boo
 	return false
 }
 
-func (stockRules) join(j *stateJoiner, ours, theirs *Row) {
+func (stockRules) join(j *snapshotMerger, ours, theirs *Row) {
 	if now := ours.Stock.Join(theirs.Stock); !maps.Equal(now, ours.Stock) {
 		j.Rows.addStockRead(ours.Key)
 		j.Rows.Stock[ours.Key] = &RowChange[crdt.Stock]{Old: ours.Stock, New: now}

@@ -49,9 +49,9 @@ func (c *Tx) SweepSoftDeleted() {
 
 // FinishSweep removes a record's soft-deletion marker after its rows up to the given version vector have been purged.
 // The marker of any later deletion remains.
-func (c *Tx) FinishSweep(ref region.Ref, cleared crdt.Vector) {
+func (c *Tx) FinishSweep(ref region.Ref, purgedUpTo crdt.Vector) {
 	lifecycle := c.Rows.lifecycle(ref)
-	maps.DeleteFunc(lifecycle.SoftDeletedUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
+	maps.DeleteFunc(lifecycle.SoftDeletedUpTo, func(log crdt.Origin, seq uint64) bool { return purgedUpTo[log] >= seq })
 	if len(lifecycle.SoftDeletedUpTo) == 0 {
 		lifecycle.LateWriteThreshold = 0
 	}

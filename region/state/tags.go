@@ -28,27 +28,27 @@ func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(ev), nil
 }
 
-func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
+func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (remainsIdentifiable bool) {
 	c.purgeSoftDeleted(region.Tags, Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
 		gone    crdt.Dots
 		verdict = crdt.Removed
 	)
-	if tracked = ev.Kind == region.TagAdd && c.isInCurrentGeneration(ev, at, deps); tracked {
+	if remainsIdentifiable = ev.Kind == region.TagAdd && c.survivesLastExpiry(ev, at, deps); remainsIdentifiable {
 		verdict = crdt.Superseded
 		cell.New, gone = cell.New.Add(crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, ev.Dots)
 	} else {
 		cell.New, gone = cell.New.Remove(ev.Dots)
 	}
 	c.recordDroppedTagAdds(gone, verdict)
-	return tracked
+	return remainsIdentifiable
 }
 
 // recordDroppedTagAdds counts dropped additions of a tag in the ledger, under the given reason. It ignores additions
 // that other regions made.
-func (c *Tx) recordDroppedTagAdds(gone crdt.Dots, verdict crdt.Verdict) {
-	for _, d := range gone {
+func (c *Tx) recordDroppedTagAdds(dropped crdt.Dots, verdict crdt.Verdict) {
+	for _, d := range dropped {
 		if d.Origin.Region == c.localRegion {
 			c.Ledger.countsFor(d.Origin, region.Tags).Add(verdict, 1)
 		}
@@ -62,17 +62,17 @@ func (c *Tx) dropTagAdds(cell *RowChange[crdt.Dots], deleted func(crdt.Dot) bool
 	c.recordDroppedTagAdds(gone, crdt.Removed)
 }
 
-func (tagRules) join(j *stateJoiner, ours, theirs *Row) {
-	we, they := j.sidesMissingDeletion()
-	now := crdt.JoinDots(survivingAdds(ours.Dots, we), survivingAdds(theirs.Dots, they), j.ourVersion, j.theirVersion)
+func (tagRules) join(j *snapshotMerger, ours, theirs *Row) {
+	we, they := j.replicasMissingDeletion()
+	now := crdt.JoinDots(tagAddsSurvivingExpiry(ours.Dots, we), tagAddsSurvivingExpiry(theirs.Dots, they), j.ourVersion, j.theirVersion)
 	if !slices.Equal(now, ours.Dots) {
 		j.Rows.Tags[ours.member()] = &RowChange[crdt.Dots]{Old: ours.Dots, New: now}
 	}
 }
 
-// survivingAdds returns the additions of a tag that survive the set's expiry, or all additions if expired is false.
+// tagAddsSurvivingExpiry returns the additions of a tag that survive the set's expiry, or all additions if expired is false.
 // Only additions from a possibly restored region (crdt.Origin.Unsynced) can survive.
-func survivingAdds(adds crdt.Dots, expired bool) crdt.Dots {
+func tagAddsSurvivingExpiry(adds crdt.Dots, expired bool) crdt.Dots {
 	if expired {
 		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unsynced() })
 	}
@@ -84,11 +84,11 @@ func (tagRules) addDeletionReads(r *Rows, key string, _ bool) {
 }
 
 func (tagRules) addExistenceReads(r *Rows, key string) {
-	r.requestMembers(region.Ref{Class: region.Tags, Key: key}, 1)
+	r.requestMemberListing(region.Ref{Class: region.Tags, Key: key}, 1)
 }
 
 func (tagRules) checkExists(c *Tx, key string) error {
-	return c.checkHasLiveMember(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, left bool) {
+	return c.checkHasLiveMember(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, live bool) {
 		return len(c.Rows.Tags[m].Old) > 0, len(c.Rows.Tags[m].New) > 0
 	})
 }
@@ -97,8 +97,8 @@ func (tagRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
 // applyDeletion deletes a set. It drops the affected tags that the transaction has loaded, and soft-deletes the rest
 // for the garbage collector to drop later.
-func (tagRules) applyDeletion(c *Tx, d *deletion) {
-	begins, taken := d.endsGeneration() && d.beginGeneration(), d.Deps.Clone()
+func (tagRules) applyDeletion(c *Tx, d *deletionInProgress) {
+	begins, taken := d.removesConcurrentWrites() && d.storeTombstoneIfNewest(), d.Deps.Clone()
 	for log, seq := range c.Rows.Context.Applied {
 		if begins && !log.Unsynced() {
 			taken[log] = seq

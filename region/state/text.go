@@ -42,8 +42,8 @@ func (textRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) 
 	return false
 }
 
-func (textRules) addDeletionReads(r *Rows, key string, mayHide bool) {
-	if r.AddTextRead(key); !mayHide {
+func (textRules) addDeletionReads(r *Rows, key string, maySoftDelete bool) {
+	if r.AddTextRead(key); !maySoftDelete {
 		addToSet(&r.fullyLoadedRecords, region.Ref{Class: region.Text, Key: key})
 	}
 }
@@ -55,11 +55,11 @@ func (textRules) checkExists(c *Tx, key string) error {
 
 func (textRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
-func (textRules) applyDeletion(c *Tx, d *deletion) {
+func (textRules) applyDeletion(c *Tx, d *deletionInProgress) {
 	if c.readOnlyTexts[d.Key] {
 		c.Rows.Text[d.Key] = text.New(nil)
 	}
-	if !d.beginGeneration() {
+	if !d.storeTombstoneIfNewest() {
 		return
 	}
 	doc := c.Rows.Text[d.Key]
@@ -87,9 +87,9 @@ func (c *Tx) exceedsRowPurgeBudget(doc *text.Document) bool {
 
 // addTextConflict records the whole text as a conflict if its deletion discards characters that this region inserted
 // concurrently.
-func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
+func (c *Tx) addTextConflict(key string, doc *text.Document, seenByDeletion func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
-		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !saw(at) {
+		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !seenByDeletion(at) {
 			c.addDeletionConflict(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)
 			return
 		}
@@ -101,9 +101,9 @@ func (c *Tx) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta)
 //
 // The deletion's tombstone may already be garbage-collected. The deletion is then inferred: one replica has applied all
 // edits of the other's text, yet stores no text or a newer one.
-func (textRules) join(j *stateJoiner, ours, theirs *Row) {
+func (textRules) join(j *snapshotMerger, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
-	switch we, they := j.sidesMissingDeletion(); {
+	switch we, they := j.replicasMissingDeletion(); {
 	case we:
 		j.addTextConflict(ours.Key, now, j.currentRecord.joinedLifecycle.LastDeletion.Saw, j.currentRecord.joinedLifecycle.LastDeletion[0].Meta)
 		now.Replace(other)
@@ -128,7 +128,7 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 		seen[p.Entry.Origin] = p.Entry.Seq // include the earlier edits of this group commit
 	case !p.Entry.Deps.Covers(seen):
 		return region.Result{}, &region.RetryLaterError{Reason: "this region has not applied the version that the edit is for"}
-	case !p.isExactVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
+	case !p.isUnambiguousTextVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
 		return region.Result{}, text.ErrSeen
 	}
 	if at == region.EndOfText {
@@ -150,31 +150,31 @@ func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 // mayPredateDeletion reports whether an edit's base version may be older than the text's latest deletion. False
 // positives are possible, but only if the text is empty at that version.
-func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
-	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(seen) {
+func (p *Plan) mayPredateDeletion(baseVersion crdt.Vector, key string) bool {
+	if !p.Rows.lifecycle(region.Ref{Class: region.Text, Key: key}).LastDeletion.CoveredBy(baseVersion) {
 		return true
 	}
-	return p.Rows.Text[key].LenAt(seen) == 0 && p.PurgedTextDeletions.MayPredateDeletion(seen, key)
+	return p.Rows.Text[key].LenAt(baseVersion) == 0 && p.PurgedTextDeletions.MayPredateDeletion(baseVersion, key)
 }
 
-// isExactVersion reports whether a client's version vector identifies exactly the text that the client read. The
+// isUnambiguousTextVersion reports whether a client's version vector identifies exactly the text that the client read. The
 // offsets of an edit are meaningless otherwise. This region must have applied the vector. It is inexact in two cases:
 //
 //   - It omits a region's earlier logs, as the shortened vectors in response headers do (position.View.ShortenVector).
 //   - The text is pinned to this region, and the vector does not mention the current log. Pinned texts are not
 //     replicated, so the client may have read edits that were lost with the previous database.
-func (p *Plan) isExactVersion(seen crdt.Vector, key string) bool {
-	if _, present := seen[p.Entry.Origin]; !present && p.Pins.IsPinned(region.Text, key) {
+func (p *Plan) isUnambiguousTextVersion(baseVersion crdt.Vector, key string) bool {
+	if _, present := baseVersion[p.Entry.Origin]; !present && p.Pins.IsPinned(region.Text, key) {
 		return false
 	}
 	last := map[string]uint32{}
-	for log, seq := range seen {
+	for log, seq := range baseVersion {
 		if seq > 0 {
 			last[log.Region] = max(last[log.Region], log.Epoch)
 		}
 	}
 	for log, seq := range p.Entry.Deps {
-		if _, named := seen[log]; !named && seq > 0 && log.Epoch < last[log.Region] {
+		if _, named := baseVersion[log]; !named && seq > 0 && log.Epoch < last[log.Region] {
 			return false
 		}
 	}

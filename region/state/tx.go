@@ -19,15 +19,15 @@ type Tx struct {
 	localRegion string      // the name of this region; Ledger counts only its events
 	localOrigin crdt.Origin // the log to which local writes are appended; zero if the transaction makes no local writes
 
-	memberNamesByRecord map[region.Ref][]string // the sorted names of each record's loaded tags or fields; built lazily
-	readOnlyTexts       map[string]bool         // texts shared with another transaction, which must not be modified
-	droppedTextRows     int                     // the number of rows of deleted texts dropped so far
-	conflictIndex       map[entryAndKey]int     // indexes into Ledger.Conflicts, so that fields written together share one conflict record
+	memberNamesByRecord map[region.Ref][]string      // the sorted names of each record's loaded tags or fields; built lazily
+	readOnlyTexts       map[string]bool              // texts shared with another transaction, which must not be modified
+	droppedTextRows     int                          // the number of rows of deleted texts dropped so far
+	conflictIndex       map[logEntryAndRecordKey]int // indexes into Ledger.Conflicts, so that fields written together share one conflict record
 }
 
 // NewTx returns a transaction on the rows of localRegion.
-func NewTx(self string, rows *Rows) *Tx {
-	return &Tx{Rows: rows, Ledger: LedgerDelta{EventCounts: map[LedgerKey]*EventCounts{}}, localRegion: self}
+func NewTx(localRegion string, rows *Rows) *Tx {
+	return &Tx{Rows: rows, Ledger: LedgerDelta{EventCounts: map[LedgerKey]*EventCounts{}}, localRegion: localRegion}
 }
 
 // ApplyEntry applies the events of e, in order.
@@ -45,7 +45,7 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 		return // ignore a misconfigured peer's write to a key that only this region may store
 	}
 	at.Stamp = ev.Stamp
-	tracked := c.applyToRows(ev, at, deps)
+	remainsIdentifiable := c.applyToRows(ev, at, deps)
 	if !own {
 		return
 	}
@@ -54,14 +54,14 @@ func (c *Tx) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	switch {
 	case ev.Kind == region.PinnedPlaceholder: // a peer has returned an event that this database lost, but without its data, which was never replicated
 		tally.Lost++
-	case !tracked:
+	case !remainsIdentifiable:
 		tally.Merged++
 	}
 }
 
 // applyToRows applies an event according to its kind. It reports whether the event remains identifiable in a row,
 // rather than being folded into an aggregate; see classRules.apply.
-func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
+func (c *Tx) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (remainsIdentifiable bool) {
 	if version := ev.MinFormat(); version >= format.Deletion {
 		c.Rows.NewestAppliedFormat = max(c.Rows.NewestAppliedFormat, version)
 	}

@@ -89,7 +89,7 @@ func (s *Store) Address() string {
 }
 
 // IsInitialized reports whether a region has already created its tables in the database. It changes nothing.
-func IsInitialized(ctx context.Context, cfg Config) (used bool, err error) {
+func IsInitialized(ctx context.Context, cfg Config) (initialized bool, err error) {
 	var address pgx.ConnConfig
 	if err := cfg.reloadConnConfig(ctx, &address); err != nil {
 		return false, err
@@ -99,6 +99,6 @@ func IsInitialized(ctx context.Context, cfg Config) (used bool, err error) {
 		return false, wrapUnavailable("connect", err)
 	}
 	defer conn.Close(ctx)
-	err = conn.QueryRow(ctx, "select to_regclass('log_head') is not null").Scan(&used)
-	return used, wrapUnavailable("look for the region's tables", err)
+	err = conn.QueryRow(ctx, "select to_regclass('log_head') is not null").Scan(&initialized)
+	return initialized, wrapUnavailable("look for the region's tables", err)
 }

@@ -70,9 +70,9 @@ type tableLayout struct {
 	createSQL string // DDL that runs outside the migrations, so that older builds can still open the database
 	// minSchemaVersion is the schema version that the database gets when this table's first row is written. Older builds,
 	// whose snapshots would omit the table, then refuse to open the database.
-	minSchemaVersion int32
-	ledgerCountsRows bool   // whether each row counts as one surviving write in the audit of writes (I9)
-	selectKeysSQL    string // query for the keys of existing records, possibly with duplicates
+	minSchemaVersion           int32
+	rowsCountAsSurvivingWrites bool   // whether each row counts as one surviving write in the audit of writes (I9)
+	selectKeysSQL              string // query for the keys of existing records, possibly with duplicates
 	// selectRecordContentSQL is a subquery for one record's (name, value) rows. It takes the record's key from the
 	// outer column "wanted". Rows with a null value are ignored.
 	selectRecordContentSQL string

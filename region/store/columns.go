@@ -73,8 +73,8 @@ func appendIntegers[T int64 | uint64](b []byte, values []T) []byte {
 }
 
 // appendArrayHeader appends the binary header of a one-dimensional array. Length-prefixed elements must follow.
-func appendArrayHeader(b []byte, hasNulls, element, length int) []byte {
-	for _, n := range []int{1, hasNulls, element, length, 1} { // the number of dimensions comes first, the lower bound last
+func appendArrayHeader(b []byte, hasNulls, elementOID, length int) []byte {
+	for _, n := range []int{1, hasNulls, elementOID, length, 1} { // the number of dimensions comes first, the lower bound last
 		b = appendInt(b, n)
 	}
 	return b

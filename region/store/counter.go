@@ -27,8 +27,8 @@ func newCounterTable(s *Store) *classTable[string, crdt.Shares] {
 			selectRecordContentSQL: "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
 			selectForReportViewSQL: "select key, sum(p - n) as value from counter where ended is null group by key",
 		},
-		readBatcher: readBatcher[string, crdt.Shares]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key", scan: scanCounters},
-		txRowsOf:    cells, queueChangedRows: putCounters, toSnapshotRow: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
+		readBatcher:  readBatcher[string, crdt.Shares]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key", scan: scanCounters},
+		rowChangesOf: cells, queueChangedRows: putCounters, toSnapshotRow: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
 		selectKeyRangeSQL:   rows + whereInRange("counter", "key") + " order by key, origin",
 		selectDigestRowsSQL: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
 	}
@@ -89,7 +89,7 @@ func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
 }
 
 // scanCounters calls visit once per counter in rows. The columns are key, origin and the fields of crdt.Share.
-func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) error) error {
+func scanCounters(rows pgx.Rows, visit func(key, name string, c crdt.Shares) error) error {
 	var (
 		key, last string
 		origin    crdt.Origin
@@ -104,7 +104,7 @@ func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) erro
 			return err
 		}
 		if c != nil && key != last {
-			err, c = each(last, "", c), nil
+			err, c = visit(last, "", c), nil
 		}
 		if c == nil {
 			last, c = key, crdt.Shares{}
@@ -115,5 +115,5 @@ func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) erro
 	if err != nil || c == nil {
 		return err
 	}
-	return each(last, "", c)
+	return visit(last, "", c)
 }

@@ -13,23 +13,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// hashSum is the digest of a set of rows: the sum of their hashes modulo 2^128, so that their order does not matter.
+// rowHashSum is the digest of a set of rows: the sum of their hashes modulo 2^128, so that their order does not matter.
 // With XOR two equal rows would cancel out.
-type hashSum struct{ hi, lo uint64 }
+type rowHashSum struct{ hi, lo uint64 }
 
-func hashRow(key, row string) hashSum {
+func hashRow(key, row string) rowHashSum {
 	text := binary.BigEndian.AppendUint32(make([]byte, 0, 4+len(key)+len(row)), uint32(len(key)))
 	h := sha256.Sum256(append(append(text, key...), row...))
-	return hashSum{hi: binary.BigEndian.Uint64(h[8:]), lo: binary.BigEndian.Uint64(h[:])}
+	return rowHashSum{hi: binary.BigEndian.Uint64(h[8:]), lo: binary.BigEndian.Uint64(h[:])}
 }
 
-func (s hashSum) plus(t hashSum) hashSum {
+func (s rowHashSum) plus(t rowHashSum) rowHashSum {
 	lo, carry := bits.Add64(s.lo, t.lo, 0)
 	hi, _ := bits.Add64(s.hi, t.hi, carry)
-	return hashSum{hi, lo}
+	return rowHashSum{hi, lo}
 }
 
-func (s hashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
+func (s rowHashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
 
 // Digest hashes the replicated data, so that regions can be compared (I7). It reads the data and its version vector
 // from one database snapshot.
@@ -69,12 +69,12 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 	return d, wrapUnavailable("compute the digest", err)
 }
 
-func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
+func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pins region.Pins, perBucket bool, bucket int) (region.ClassDigest, error) {
 	var (
 		out     region.ClassDigest
-		total   hashSum
-		buckets [region.DigestBuckets]hashSum
-		keys    = map[string]hashSum{}
+		total   rowHashSum
+		buckets [region.DigestBuckets]rowHashSum
+		keys    = map[string]rowHashSum{}
 	)
 	visit := func(key, row string) {
 		if pins.IsPinned(c.layout().class, key) {
@@ -82,7 +82,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pi
 		}
 		h := hashRow(key, row)
 		out.Rows, total = out.Rows+1, total.plus(h)
-		if b := region.DigestBucket(key); detail {
+		if b := region.DigestBucket(key); perBucket {
 			buckets[b] = buckets[b].plus(h)
 			if b == bucket {
 				keys[key] = keys[key].plus(h)
@@ -94,7 +94,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pi
 		err = lifecycles.forEachDigestRow(ctx, tx, visit)
 	}
 	out.Digest = total.String()
-	if detail {
+	if perBucket {
 		for _, b := range buckets {
 			out.BucketHashes = append(out.BucketHashes, b.String())
 		}

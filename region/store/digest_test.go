@@ -7,7 +7,7 @@ import (
 
 // Regions compare their digests while one of them is upgraded, so the hash never changes.
 func TestSum_IsThatOfTheFirstRelease(t *testing.T) {
-	var s hashSum
+	var s rowHashSum
 	for i := range 5 {
 		s = s.plus(hashRow(fmt.Sprint("key", i), "row"))
 	}

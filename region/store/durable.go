@@ -66,10 +66,10 @@ func (s *Store) readAndWaitDurable(ctx context.Context, read func() (session uui
 
 // waitDurable waits until the commit that a read has seen is durable. It returns false if the read must be discarded:
 // the data is older than durableBeforeRead, or the writer's session has changed or closed.
-func (s *Store) waitDurable(ctx context.Context, start *lastDurableCommit, session uuid.UUID, commits int64) (bool, error) {
-	for now := start; session == now.sessionID && commits >= start.commitCount; now = s.lastDurable.Load() {
-		if commits <= now.commitCount || now.sessionClosed {
-			return commits <= now.commitCount, nil
+func (s *Store) waitDurable(ctx context.Context, durableBeforeRead *lastDurableCommit, session uuid.UUID, commitCount int64) (bool, error) {
+	for now := durableBeforeRead; session == now.sessionID && commitCount >= durableBeforeRead.commitCount; now = s.lastDurable.Load() {
+		if commitCount <= now.commitCount || now.sessionClosed {
+			return commitCount <= now.commitCount, nil
 		}
 		if err := now.waitSuperseded(ctx); err != nil {
 			return false, err
@@ -80,16 +80,16 @@ func (s *Store) waitDurable(ctx context.Context, start *lastDurableCommit, sessi
 
 // waitForNextSession waits until the writer has reconnected. It fails if the database may have lost the commit
 // durableBeforeRead, because reads could then go back in time.
-func (s *Store) waitForNextSession(ctx context.Context, start *lastDurableCommit) (*lastDurableCommit, error) {
+func (s *Store) waitForNextSession(ctx context.Context, durableBeforeRead *lastDurableCommit) (*lastDurableCommit, error) {
 	limited, cancel := context.WithTimeout(ctx, writerReconnectTimeout)
 	defer cancel()
 	now := s.lastDurable.Load()
-	for ; now.sessionNumber == start.sessionNumber; now = s.lastDurable.Load() {
+	for ; now.sessionNumber == durableBeforeRead.sessionNumber; now = s.lastDurable.Load() {
 		if now.waitSuperseded(limited) != nil {
 			return nil, cmp.Or(ctx.Err(), errSessionLost)
 		}
 	}
-	if now.sessionNumber > start.sessionNumber+1 || now.commitCountAtOpen < start.commitCount {
+	if now.sessionNumber > durableBeforeRead.sessionNumber+1 || now.commitCountAtOpen < durableBeforeRead.commitCount {
 		return nil, errSessionLost
 	}
 	return now, nil

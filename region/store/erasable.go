@@ -13,16 +13,16 @@ import (
 
 // valuesInKeyRangesSQL returns a query for the distinct values of column in several key ranges. It selects up to $4
 // values per range, all greater than $3. lowerBounds and upperBounds are placeholders for arrays, such as "$1".
-func valuesInKeyRangesSQL(table, column, from, below string) string {
+func valuesInKeyRangesSQL(tableAndWhere, column, lowerBounds, upperBounds string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
-		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
+		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, tableAndWhere, column, lowerBounds, upperBounds)
 }
 
-func keyRangeBounds(spans []region.KeyRange) (from, below []string) {
+func keyRangeBounds(spans []region.KeyRange) (lowerBounds, upperBounds []string) {
 	for _, s := range spans {
-		from, below = append(from, s.From), append(below, s.Below)
+		lowerBounds, upperBounds = append(lowerBounds, s.From), append(upperBounds, s.Below)
 	}
-	return from, below
+	return lowerBounds, upperBounds
 }
 
 // FindErasable returns up to limit records in the key ranges being erased, starting after the given key. To find unique
@@ -79,7 +79,7 @@ func erasableHandlesSQL() string {
 // names that record no holder, because they may concern the erased user.
 //
 // It returns region.ErrErasureStageChanged, and deletes nothing, if any of the erasures is past its deleting stage.
-func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
+func (s *Store) EraseConflicts(ctx context.Context, erasureIDs []string, spans region.ErasureRanges, limit int64) (erased int64, err error) {
 	keys, keysEnd := keyRangeBounds(spans.Keys)
 	names, namesEnd := keyRangeBounds(spans.HandleNames)
 	claimants, claimantsEnd := keyRangeBounds(spans.Claimants)
@@ -95,7 +95,7 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.E
 				where claimant collate "C" >= low and claimant collate "C" < high))
 		limit $2)) and not exists (select from moved) returning 1)
 		select count(*), exists (select from moved) from gone`,
-		ids, limit, keys, keysEnd, names, namesEnd, claimants, claimantsEnd).Scan(&erased, &movedOn)
+		erasureIDs, limit, keys, keysEnd, names, namesEnd, claimants, claimantsEnd).Scan(&erased, &movedOn)
 	if movedOn {
 		return 0, region.ErrErasureStageChanged
 	}
@@ -104,14 +104,14 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.E
 
 // OldestUnerasableRows gives the age of rows that an erasure cannot look up by key. They may contain erased data, so
 // the erasure must wait until they are purged.
-type ErasureResidue struct {
+type OldestUnerasableRows struct {
 	OldestIdempotencyKeyAt time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
 	OldestHandleTombstones crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
 }
 
-// ErasureResidue looks up the oldest rows that may still contain erased data: idempotency keys, and tombstones of
+// OldestUnerasableRows looks up the oldest rows that may still contain erased data: idempotency keys, and tombstones of
 // released handles (unique names).
-func (s *Store) ErasureResidue(ctx context.Context) (l ErasureResidue, err error) {
+func (s *Store) OldestUnerasableRows(ctx context.Context) (l OldestUnerasableRows, err error) {
 	var at *time.Time
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
 		l.OldestHandleTombstones, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereHandleReleased+" group by origin")

@@ -102,12 +102,12 @@ func putErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.Erasure
 
 // erasureRows yields one row per erasure. These rows come last in a snapshot.
 func (s *Snapshot) erasureRows() iter.Seq2[state.Row, error] {
-	scan := func(rows pgx.Rows, each func(key, name string, e *region.Erasure) error) error {
+	scan := func(rows pgx.Rows, visit func(key, name string, e *region.Erasure) error) error {
 		defer rows.Close()
 		for rows.Next() {
 			e, err := scanErasure(rows)
 			if err == nil {
-				err = each(e.ID, "", e.WithoutPinned(s.pinnedPrefixes))
+				err = visit(e.ID, "", e.WithoutPinnedKeys(s.pinnedPrefixes))
 			}
 			if err != nil {
 				return err

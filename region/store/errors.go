@@ -109,14 +109,14 @@ func (w *Session) onNotice(_ *pgconn.PgConn, n *pgconn.Notice) {
 
 // wrapUnavailable prefixes err with the failed action and wraps it in region.ErrUnavailable. Context errors only get
 // the prefix. It returns nil if err is nil.
-func wrapUnavailable(what string, err error) error {
+func wrapUnavailable(action string, err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%s: %w", what, err)
+		return fmt.Errorf("%s: %w", action, err)
 	default:
-		return fmt.Errorf("%s: %w", what, WrapAsNothingWritten(err))
+		return fmt.Errorf("%s: %w", action, WrapAsNothingWritten(err))
 	}
 }
 

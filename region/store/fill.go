@@ -12,7 +12,7 @@ import (
 
 // LoadReadSet fills rows with the rows that a transaction has asked to read, from the cache or the database.
 func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
-	if err := rows.ResolveMembers(recordMemberLister{w, ctx}); err != nil {
+	if err := rows.AddRequestedMembersToReadSet(recordMemberLister{w, ctx}); err != nil {
 		return err
 	}
 	batch := &pgx.Batch{}

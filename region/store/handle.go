@@ -14,9 +14,9 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// addReservedColumn adds the column that records which atomic batch has reserved a unique name. The schema version is
+// addHandleReservationColumnSQL adds the column that records which atomic batch has reserved a unique name. The schema version is
 // raised only by the first reservation.
-const addReservedColumn = `do $$ begin if to_regclass('handle_reserved') is null then
+const addHandleReservationColumnSQL = `do $$ begin if to_regclass('handle_reserved') is null then
 alter table handle add column reserved text collate "C";
 create index handle_reserved on handle (reserved) where reserved is not null;
 end if; end $$`
@@ -37,13 +37,13 @@ type handleStore struct {
 func newHandleStore(s *Store) handleStore {
 	return handleStore{&classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Handle, table: "handle", keyColumn: "name", createSQL: addReservedColumn, ledgerCountsRows: true,
+			class: region.Handle, table: "handle", keyColumn: "name", createSQL: addHandleReservationColumnSQL, rowsCountAsSurvivingWrites: true,
 			selectKeysSQL:          "select name as key from handle where claimant is not null",
 			selectRecordContentSQL: "select '', claimant from handle where name = wanted and claimant is not null",
 			selectForReportViewSQL: "select name as key, claimant as value from handle where claimant is not null",
 		},
 		readBatcher:      readBatcher[string, crdt.Register]{store: s, selectByKeysSQL: selectHandles + " where name = any($1)", scan: scanRegisters},
-		txRowsOf:         func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle },
+		rowChangesOf:     func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Handle },
 		queueChangedRows: putHandles, toSnapshotRow: rowFromRegister,
 		selectKeyRangeSQL: selectHandles + whereInRange("handle", "name") + " order by name",
 		selectDigestRowsSQL: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +

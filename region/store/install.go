@@ -51,11 +51,11 @@ func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
 }
 
 // WriteRows stores rows that were merged with the snapshot, and adds ledgerDelta to the audit counts of writes.
-func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, account *state.LedgerDelta) error {
+func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, ledgerDelta *state.LedgerDelta) error {
 	batch := &pgx.Batch{}
 	j.session.queueRowWrites(batch, rows)
 	j.maxRowFormat = max(j.maxRowFormat, rows.NewestAppliedFormat)
-	queueLedgerDelta(batch, account)
+	queueLedgerDelta(batch, ledgerDelta)
 	return j.send(ctx, batch)
 }
 
@@ -82,12 +82,12 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *pgx.Batch) error {
 //
 // It also corrects the audit counts of this region's writes (I9). Each row that the snapshot removed counts as a
 // superseded write, and each row that it added counts as a committed write.
-func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, floor crdt.Stamp) error {
+func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, maxPurgedStamp crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
 	queueDeleteEntriesBeforeGaps(batch, w.positions, logs)
 	queuePositionUpserts(batch, logs)
-	batch.Queue("update log_head set clock = $1", floor)
+	batch.Queue("update log_head set clock = $1", maxPurgedStamp)
 	batch.Queue(w.store.classes.reconcileLedgerSQL(), w.head.Origin.Region)
 	if err := j.send(ctx, batch); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 		return err
 	}
 	w.head.CommitCount++
-	w.head.MaxPurgedStamp, w.head.MaxAppliedFormat = floor, max(w.head.MaxAppliedFormat, j.maxRowFormat)
+	w.head.MaxPurgedStamp, w.head.MaxAppliedFormat = maxPurgedStamp, max(w.head.MaxAppliedFormat, j.maxRowFormat)
 	maps.Copy(w.positions, logs)
 	w.store.partitionGeneration.Add(1)
 	w.EnableReads()
@@ -130,9 +130,9 @@ func (c *dataClassStores) reconcileLedgerSQL() string {
 		committed = ledger.committed + excluded.committed, superseded = ledger.superseded + excluded.superseded`
 }
 
-// MergeProgress returns the position in a log after a snapshot is installed: the maximum of the local position (ours)
+// MergeLogProgress returns the position in a log after a snapshot is installed: the maximum of the local position (ours)
 // and the snapshot's (theirs). It returns region.ErrFork if both end at the same entry with different checksums (I14).
-func MergeProgress(log crdt.Origin, ours, theirs region.LogProgress) (region.LogProgress, error) {
+func MergeLogProgress(log crdt.Origin, ours, theirs region.LogProgress) (region.LogProgress, error) {
 	if ours.Stored == theirs.Stored && ours.Stored > 0 && ours.Checksum != theirs.Checksum {
 		return ours, fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, ours.Stored, ours.Checksum, theirs.Checksum)
 	}

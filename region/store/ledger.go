@@ -14,7 +14,7 @@ import (
 // that wrote them.
 func (c *dataClassStores) liveRowsCTE() string {
 	return "live as (" + c.joinSQLFragments(" union all ", func(l *tableLayout) string {
-		if !l.ledgerCountsRows {
+		if !l.rowsCountAsSurvivingWrites {
 			return ""
 		}
 		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %s group by origin", l.class, l.table)

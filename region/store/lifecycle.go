@@ -23,9 +23,9 @@ func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	cells := func(r *state.Rows) map[string]*state.RowChange[state.Lifecycle] { return r.Lifecycles[class] }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: lifecycleCacheSize, CopySharedMemory: cloneLifecycleStrings, CloneForWrite: state.Lifecycle.Clone})
 	return &lifecycleTable{
-		tableLayout: tableLayout{class: class, table: rows},
-		readBatcher: readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
-		txRowsOf:    cells, queueChangedRows: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
+		tableLayout:  tableLayout{class: class, table: rows},
+		readBatcher:  readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
+		rowChangesOf: cells, queueChangedRows: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
 		selectDigestRowsSQL: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereIsExpiryRow,
 	}
 }
@@ -55,14 +55,14 @@ func cloneLifecycleStrings(l state.Lifecycle) state.Lifecycle {
 }
 
 // scanLifecycles calls visit with each record's tombstones and expiry. It expects lifecycleColumns, ordered by key.
-func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle) error) error {
+func scanLifecycles(rows pgx.Rows, visit func(key, name string, l state.Lifecycle) error) error {
 	var (
 		last      string
 		lifecycle state.Lifecycle
 	)
 	err := scanRegisters(rows, func(key, part string, r crdt.Register) (err error) {
 		if key != last && last != "" {
-			err, lifecycle = each(last, "", lifecycle), state.Lifecycle{}
+			err, lifecycle = visit(last, "", lifecycle), state.Lifecycle{}
 		}
 		last = key
 		lifecycle.MergeEncodedRegister(part, r)
@@ -71,7 +71,7 @@ func scanLifecycles(rows pgx.Rows, each func(key, name string, l state.Lifecycle
 	if err != nil || last == "" {
 		return err
 	}
-	return each(last, "", lifecycle)
+	return visit(last, "", lifecycle)
 }
 
 var (

@@ -131,7 +131,7 @@ func (l *tableLayout) expirySQL(key string) string {
 
 // readRecords reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
 // maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
-func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
+func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, bytesLeft int, err error) {
 	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents) as (
 			select 0, $2::bigint, false, null::text[] collate "C", null::text[]
 			union all

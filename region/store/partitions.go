@@ -22,14 +22,14 @@ func logTableName(log crdt.Origin) string {
 // loadPartitions reloads the session's cached bounds of the log partitions, if the cache has been invalidated.
 func (w *Session) loadPartitions(ctx context.Context) error {
 	changes := w.store.partitionGeneration.Load()
-	if w.loadedPartitionGeneration == changes {
+	if w.partitionCacheGeneration == changes {
 		return nil
 	}
 	parts, err := listPartitions(ctx, w.conn, "")
 	if err != nil {
 		return wrapUnavailable("list the logs' partitions", err)
 	}
-	w.lastPartitionEndSeqs, w.partitionBytesLeft, w.loadedPartitionGeneration = map[string]uint64{}, map[crdt.Origin]int64{}, changes
+	w.lastPartitionEndSeqs, w.partitionBytesLeft, w.partitionCacheGeneration = map[string]uint64{}, map[crdt.Origin]int64{}, changes
 	for _, p := range parts {
 		w.lastPartitionEndSeqs[p.parentTable] = p.firstSeq + w.store.cfg.EntriesPerPartition
 	}

@@ -55,13 +55,13 @@ func (w *Session) PinnedPrefixes() region.Pins { return w.pinnedPrefixes }
 //
 // The caller must ensure that the other regions no longer accept keys with these prefixes, and that all their earlier
 // writes are applied here.
-func (w *Session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
-	if shared, err = w.findPrefixesInUse(ctx, prefixes); err != nil {
+func (w *Session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (tableBySkippedPrefix map[string]string, err error) {
+	if tableBySkippedPrefix, err = w.findPrefixesInUse(ctx, prefixes); err != nil {
 		return nil, err
 	}
-	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return shared[prefix] != "" })
+	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return tableBySkippedPrefix[prefix] != "" })
 	if len(free) == 0 {
-		return shared, nil
+		return tableBySkippedPrefix, nil
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
@@ -73,7 +73,7 @@ func (w *Session) PinPrefixesToRegion(ctx context.Context, prefixes []string) (s
 	for _, prefix := range free {
 		w.pinnedPrefixes[prefix] = w.store.cfg.Region
 	}
-	return shared, nil
+	return tableBySkippedPrefix, nil
 }
 
 // UnpinUnusedPrefixes lifts the restriction of the given key prefixes to this region. It skips a prefix under which a record or

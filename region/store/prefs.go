@@ -17,17 +17,17 @@ func newPrefsTable(s *Store) *classTable[state.Member, crdt.Register] {
 	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }
 	return &classTable[state.Member, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Prefs, table: "prefs", ledgerCountsRows: true,
+			class: region.Prefs, table: "prefs", rowsCountAsSurvivingWrites: true,
 			selectKeysSQL:          "select key from prefs where " + left,
 			selectRecordContentSQL: "select field, value from prefs where key = wanted and " + left,
 			selectMemberNamesSQL:   "select field from prefs where key = wanted order by field",
 			selectForReportViewSQL: "select key, coalesce(jsonb_object_agg(field, " + valueAsJSONB + ") filter (where value is not null), '{}') as value, " +
 				stampToTimestampSQL("max(stamp)") + " as written_at, split_part((array_agg(origin order by stamp desc, origin collate \"C\" desc))[1], '.', 1) as written_in from prefs where " + left + " group by key",
 		},
-		readBatcher: readBatcher[state.Member, crdt.Register]{store: s, cache: rowcache.NewMemberTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1) order by key, field", scan: scanRegisters},
-		txRowsOf:    cells, queueChangedRows: putPrefs, toSnapshotRow: rowFromRegister,
-		selectSomeMembersSQL: selectMembersSQL("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
-		selectKeyRangeSQL:    rows + whereInRange("prefs", "key") + " and " + left + " order by key, field",
+		readBatcher:  readBatcher[state.Member, crdt.Register]{store: s, cache: rowcache.NewMemberTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1) order by key, field", scan: scanRegisters},
+		rowChangesOf: cells, queueChangedRows: putPrefs, toSnapshotRow: rowFromRegister,
+		selectTagsOrFieldsSQL: selectMembersSQL("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
+		selectKeyRangeSQL:     rows + whereInRange("prefs", "key") + " and " + left + " order by key, field",
 		// The digest omits tombstones, because regions garbage-collect them at different times.
 		selectDigestRowsSQL: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null and " + left,
 	}

@@ -14,13 +14,13 @@ func newProfileTable(s *Store) *classTable[string, crdt.Register] {
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }
 	return &classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Profile, table: "profile", ledgerCountsRows: true,
+			class: region.Profile, table: "profile", rowsCountAsSurvivingWrites: true,
 			selectKeysSQL:          "select key from profile",
 			selectRecordContentSQL: "select '', value from profile where key = wanted",
 			selectForReportViewSQL: "select key, " + valueAsJSONB + " as value, " + stampToTimestampSQL("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
-		readBatcher: readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1)", scan: scanRegisters},
-		txRowsOf:    cells, queueChangedRows: newRegisterWriter("profile", "key", "value"), toSnapshotRow: rowFromRegister,
+		readBatcher:  readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1)", scan: scanRegisters},
+		rowChangesOf: cells, queueChangedRows: newRegisterWriter("profile", "key", "value"), toSnapshotRow: rowFromRegister,
 		selectKeyRangeSQL:   rows + whereInRange("profile", "key") + " order by key",
 		selectDigestRowsSQL: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
 	}

@@ -69,7 +69,7 @@ func valueOrNull(r crdt.Register) *string {
 
 // scanRegisters calls visit for each last-writer-wins register in rows. It expects the columns key, name, value, stamp,
 // origin, seq and ordinal.
-func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) error) error {
+func scanRegisters(rows pgx.Rows, visit func(key, name string, r crdt.Register) error) error {
 	var (
 		key, name string
 		value     pgtype.Text
@@ -77,7 +77,7 @@ func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) e
 	)
 	_, err := pgx.ForEachRow(rows, []any{&key, &name, &value, &r.Stamp, newOriginScanner(&r.Origin), &r.Seq, &r.Ordinal}, func() error {
 		r.Value, r.Null = value.String, !value.Valid
-		return each(key, name, r)
+		return visit(key, name, r)
 	})
 	return err
 }

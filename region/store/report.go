@@ -11,9 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createCompletenessTable creates the table that stores, for each region, the time up to which all of its writes have
+// createWriteWatermarkTable creates the table that stores, for each region, the time up to which all of its writes have
 // been applied here. It needs no new schema version: an older build merely does not advance the times.
-const createCompletenessTable = `create table if not exists completeness (
+const createWriteWatermarkTable = `create table if not exists completeness (
 	region text primary key,
 	until  timestamptz not null
 ) with (fillfactor = 10)`
@@ -22,7 +22,7 @@ const createCompletenessTable = `create table if not exists completeness (
 // grants and views depend on them. A missing privilege causes only a warning.
 const createReportSchema = `do $report$ begin
 if to_regnamespace('report') is null then create schema report; end if;
-if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + createLenientJSONB + `; end if;
+if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + createLenientJSONBFunctionSQL + `; end if;
 %s
 exception when insufficient_privilege then
 	raise warning 'Pangea cannot make the views of the schema report: %%. Let its role own that schema, and restart the region', sqlerrm;
@@ -33,9 +33,9 @@ func stampToTimestampSQL(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
-// completenessViewSQL selects, for each region, the time up to which its writes have been applied here. It always
+// writeWatermarkViewSQL selects, for each region, the time up to which its writes have been applied here. It always
 // includes this region, so that a check over all rows cannot pass on an empty result.
-const completenessViewSQL = `select region, until from completeness
+const writeWatermarkViewSQL = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
 // reportViewSQL returns the query that defines this table's view in the SQL schema "report": the records, joined with
@@ -68,13 +68,13 @@ func ensureViewSQL(name, query string) string {
 func (w *Session) createReportViews(ctx context.Context) error {
 	views := w.store.classes.joinSQLFragments("", func(l *tableLayout) string { return ensureViewSQL("report."+l.class.String(), l.reportViewSQL()) })
 	texts := "do $texts$ begin " + ensureViewSQL("text_value", textValuesSQL()) + "end $texts$"
-	_, err := w.conn.Exec(ctx, createCompletenessTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", completenessViewSQL)), pgx.QueryExecModeSimpleProtocol)
+	_, err := w.conn.Exec(ctx, createWriteWatermarkTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", writeWatermarkViewSQL)), pgx.QueryExecModeSimpleProtocol)
 	return wrapUnavailable("create the schema report", err)
 }
 
-// saveCompletenessSQL stores the time up to which each region's writes have been applied. To guard against a
+// saveWriteWatermarksSQL stores the time up to which each region's writes have been applied. To guard against a
 // rolled-back database, it does nothing unless the version vector in $4 and $5 has been applied.
-const saveCompletenessSQL = `with covered as (
+const saveWriteWatermarksSQL = `with covered as (
 	select where not exists (select from unnest($4::text[], $5::bigint[]) wanted(origin, seq) left join vector using (origin) where coalesce(applied, 0) < seq)
 ), gone as (
 	delete from completeness where region <> all($1) and region <> all(coalesce($3::text[], '{}')) and exists (select from covered)
@@ -82,9 +82,9 @@ const saveCompletenessSQL = `with covered as (
 insert into completeness select region, greatest(until, 'epoch') from covered, unnest($1::text[], $2::timestamptz[]) known(region, until)
 on conflict (region) do update set until = excluded.until where excluded.until not in ('epoch', completeness.until)`
 
-// SaveCompleteness stores, for each region, the time up to which all of its writes have been applied here. The view
+// SaveWriteWatermarks stores, for each region, the time up to which all of its writes have been applied here. The view
 // report.complete shows these times. A zero time leaves that region's stored time unchanged.
-func (s *Store) SaveCompleteness(ctx context.Context, c region.WriteWatermarks) error {
+func (s *Store) SaveWriteWatermarks(ctx context.Context, c region.WriteWatermarks) error {
 	var (
 		names, logs []string
 		times       []time.Time
@@ -98,6 +98,6 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.WriteWatermarks) 
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("select set_config('synchronous_commit', 'off', true)") // Losing this update in a crash is safe: the older times remain valid lower bounds.
-	batch.Queue(saveCompletenessSQL, names, times, c.LeavingRegions, logs, seqs)
+	batch.Queue(saveWriteWatermarksSQL, names, times, c.LeavingRegions, logs, seqs)
 	return wrapUnavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

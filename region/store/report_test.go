@@ -62,7 +62,7 @@ func TestReports_CompleteClaimsOnlyWhatTheDatabaseHas(t *testing.T) {
 		{region.WriteWatermarks{CompleteUntil: until{"us": at(7)}, LeavingRegions: []string{"eu", "sa"}}, "eu 4, us 7"},
 		{region.WriteWatermarks{CompleteUntil: until{"us": at(8)}}, "us 8"},
 	} {
-		if err := s.SaveCompleteness(t.Context(), step.saved); err != nil {
+		if err := s.SaveWriteWatermarks(t.Context(), step.saved); err != nil {
 			t.Fatal(err)
 		}
 		wantText(t, dsn, shown, step.want)

@@ -19,11 +19,11 @@ const firstSeqToRetainSQL = "least($1::bigint, (select applied + 1 from position
 // registered peer must have applied those entries (I4). The last partition is dropped only if logClosed is set.
 //
 // If a reader holds a lock, it returns an error instead of blocking the writer; call it again later.
-func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
+func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, firstToKeep uint64, logClosed bool) (dropped int, err error) {
 	conn, err := s.pool.Acquire(ctx) // Use one connection, so that a failover cannot separate the check from the drop.
 	if err == nil {
 		defer conn.Release()
-		err = conn.QueryRow(ctx, "select "+firstSeqToRetainSQL, keep, log.String()).Scan(&keep)
+		err = conn.QueryRow(ctx, "select "+firstSeqToRetainSQL, firstToKeep, log.String()).Scan(&firstToKeep)
 	}
 	if err != nil {
 		return 0, wrapUnavailable("read what is applied of a log", err)
@@ -36,7 +36,7 @@ func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, kee
 		return 0, nil
 	}
 	for i, p := range parts[:len(parts)-1] {
-		if min(p.firstSeq+s.cfg.EntriesPerPartition, parts[i+1].firstSeq) > keep {
+		if min(p.firstSeq+s.cfg.EntriesPerPartition, parts[i+1].firstSeq) > firstToKeep {
 			return dropped, nil
 		}
 		if err := dropTable(ctx, conn, p.name); err != nil {
@@ -44,10 +44,10 @@ func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, kee
 		}
 		dropped++
 	}
-	if !ended {
+	if !logClosed {
 		return dropped, nil
 	}
-	gone, err := s.dropLog(ctx, conn, log, keep)
+	gone, err := s.dropLog(ctx, conn, log, firstToKeep)
 	if gone {
 		dropped++
 	}
@@ -55,9 +55,9 @@ func (s *Store) DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, kee
 }
 
 // dropLog drops the table of a closed log, if all its entries are applied and precede firstToKeep.
-func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
+func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin, firstToKeep uint64) (dropped bool, err error) {
 	var done bool
-	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
+	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), firstToKeep).Scan(&done)
 	if err != nil {
 		return false, wrapUnavailable("read where a log has ended", err)
 	}
@@ -75,10 +75,10 @@ func (s *Store) dropLog(ctx context.Context, conn *pgxpool.Conn, log crdt.Origin
 // DeleteOldLogEntries deletes up to limit of the oldest entries before firstToKeep. It is for logs that grow too slowly
 // to be trimmed by whole partitions. It stops at the first entry committed between keepFrom and keepUntil; a later
 // commit time is taken for a clock error.
-func (s *Store) DeleteOldLogEntries(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+func (s *Store) DeleteOldLogEntries(ctx context.Context, log crdt.Origin, firstToKeep uint64, keepFrom, keepUntil time.Time, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+logEntriesSQL(log)+` and seq < `+firstSeqToRetainSQL+` order by seq limit $5)
 		delete from `+logEntriesSQL(log)+` and seq < (
-			select coalesce(min(seq) filter (where committed_at between $3 and $4), max(seq) + 1) from front)`, keep, log.String(), from, until, limit)
+			select coalesce(min(seq) filter (where committed_at between $3 and $4), max(seq) + 1) from front)`, firstToKeep, log.String(), keepFrom, keepUntil, limit)
 	if err != nil || tag.RowsAffected() > 0 {
 		s.partitionGeneration.Add(1)
 	}

@@ -12,7 +12,7 @@ import (
 
 // A rowScanner decodes a query result, and calls visit for each value. The rows must be ordered by key, and then by tag
 // or field name.
-type rowScanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
+type rowScanner[R any] func(rows pgx.Rows, visit func(key, name string, row R) error) error
 
 // collectByKey scans rows and groups them by key.
 func collectByKey[R any](rows pgx.Rows, scan rowScanner[R]) (rowcache.Rows[R], error) {
@@ -47,11 +47,11 @@ func (c *originScanner) ScanBytes(name []byte) (err error) {
 	return nil
 }
 
-// progressColumns are the columns that scanProgress expects.
-const progressColumns = "origin, stored, checksum, applied, ordinal"
+// logProgressColumns are the columns that scanLogProgress expects.
+const logProgressColumns = "origin, stored, checksum, applied, ordinal"
 
-// scanProgress returns the stored and applied positions of each log in rows.
-func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.LogProgress, error) {
+// scanLogProgress returns the stored and applied positions of each log in rows.
+func scanLogProgress(rows pgx.Rows) (map[crdt.Origin]region.LogProgress, error) {
 	logs := map[crdt.Origin]region.LogProgress{}
 	var (
 		log crdt.Origin

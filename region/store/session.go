@@ -54,9 +54,9 @@ type Session struct {
 	membership             region.World
 	pinnedPrefixes         region.Pins
 
-	lastPartitionEndSeqs      map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
-	partitionBytesLeft        map[crdt.Origin]int64 // bytes until each log's current partition is split
-	loadedPartitionGeneration int64                 // generation of the cached partition bounds; they are stale once Store.partitionGeneration differs
+	lastPartitionEndSeqs     map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
+	partitionBytesLeft       map[crdt.Origin]int64 // bytes until each log's current partition is split
+	partitionCacheGeneration int64                 // generation of the cached partition bounds; they are stale once Store.partitionGeneration differs
 }
 
 // AcquireWriterSession takes the region's lock, migrates the schema, and reads the log positions. That state may not be
@@ -242,7 +242,7 @@ func (w *Session) loadLogHead(ctx context.Context) error {
 }
 
 func (w *Session) loadPositions(ctx context.Context) (err error) {
-	rows, _ := w.conn.Query(ctx, "select "+progressColumns+" from positions")
-	w.positions, err = scanProgress(rows)
+	rows, _ := w.conn.Query(ctx, "select "+logProgressColumns+" from positions")
+	w.positions, err = scanLogProgress(rows)
 	return wrapUnavailable("read positions", err)
 }

@@ -44,17 +44,17 @@ func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
 	})
 }
 
-func (s *Snapshot) readHeader(donor string) error {
+func (s *Snapshot) readHeader(sourceRegion string) error {
 	// Make the planner avoid sorts, so that rows are streamed: a sort returns nothing until it has read all rows.
 	if _, err := s.tx.Exec(s.ctx, "set local enable_sort = off"); err != nil {
 		return err
 	}
-	rows, _ := s.tx.Query(s.ctx, "select "+progressColumns+` from positions
+	rows, _ := s.tx.Query(s.ctx, "select "+logProgressColumns+` from positions
 		union all
 		select region || case when epoch = 1 then '' else '.' || epoch end, seq, checksum, seq, ordinal from log_head`)
 	var err error
-	s.Header.Donor = donor
-	if s.Header.Logs, err = scanProgress(rows); err != nil {
+	s.Header.Donor = sourceRegion
+	if s.Header.Logs, err = scanLogProgress(rows); err != nil {
 		return err
 	}
 	h, applied := &s.Header, format.Version(0)

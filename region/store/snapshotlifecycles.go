@@ -39,10 +39,10 @@ func (s *Snapshot) classRows(c dataClassStore) iter.Seq2[state.Row, error] {
 }
 
 // yieldMergedByKey yields lifecycleRows and rows, merged in key order. It returns false if the iteration must stop.
-func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
+func (s *Snapshot) yieldMergedByKey(lifecycleRows []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
 	for row, err := range rows {
-		for ; len(parts) > 0 && err == nil && parts[0].Key <= row.Key; parts = parts[1:] {
-			if !yield(parts[0], nil) {
+		for ; len(lifecycleRows) > 0 && err == nil && lifecycleRows[0].Key <= row.Key; lifecycleRows = lifecycleRows[1:] {
+			if !yield(lifecycleRows[0], nil) {
 				return false
 			}
 		}
@@ -50,7 +50,7 @@ func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row,
 			return false
 		}
 	}
-	for _, part := range parts {
+	for _, part := range lifecycleRows {
 		if !yield(part, nil) {
 			return false
 		}
@@ -60,7 +60,7 @@ func (s *Snapshot) yieldMergedByKey(parts []state.Row, rows iter.Seq2[state.Row,
 
 // readLifecyclePage returns the next page of tombstone and expiry rows, and the page's key range. A snapshot has no
 // soft-deleted rows, so the markers that hide such rows are omitted too.
-func (s *Snapshot) readLifecyclePage(class region.Class, after string) (parts []state.Row, keys keyRange, err error) {
+func (s *Snapshot) readLifecyclePage(class region.Class, after string) (lifecycleRows []state.Row, keys keyRange, err error) {
 	keys.exclusiveStart = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",
 		class.String(), after, lifecyclePageSize).Scan(&keys.inclusiveEnd)
@@ -70,9 +70,9 @@ func (s *Snapshot) readLifecyclePage(class region.Class, after string) (parts []
 	rows, _ := s.tx.Query(s.ctx, "select "+lifecycleColumns+" from life"+whereInRange("life where class = $3", "key")+" and class = $3 order by key, part", keys.exclusiveStart, keys.inclusiveEnd, class.String())
 	err = scanRegisters(rows, func(key, part string, r crdt.Register) error {
 		if !s.pinnedPrefixes.IsPinned(class, key) && !strings.HasPrefix(part, state.SoftDeletedRowPrefix) {
-			parts = append(parts, state.Row{Class: class, Key: key, LifecycleRowName: part, Register: r})
+			lifecycleRows = append(lifecycleRows, state.Row{Class: class, Key: key, LifecycleRowName: part, Register: r})
 		}
 		return nil
 	})
-	return parts, keys, err
+	return lifecycleRows, keys, err
 }

@@ -17,7 +17,7 @@ func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
 	if err != nil {
 		return nil, wrapUnavailable("read where the logs end", err)
 	}
-	known, found := s.firstSeqs.Load(), &firstSeqCache{partitionGeneration: s.partitionGeneration.Load(), firstSeqByPartition: map[string]uint64{}}
+	known, found := s.firstRetainedSeqCache.Load(), &firstSeqCache{partitionGeneration: s.partitionGeneration.Load(), firstSeqByPartition: map[string]uint64{}}
 	if known.partitionGeneration != found.partitionGeneration {
 		known = &firstSeqCache{}
 	}
@@ -43,7 +43,7 @@ func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
 			found.firstSeqByPartition[p.name] = floors[log]
 		}
 	}
-	s.firstSeqs.Store(found)
+	s.firstRetainedSeqCache.Store(found)
 	return floors, nil
 }
 

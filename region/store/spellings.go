@@ -36,10 +36,10 @@ func (s *unnormalizedNameIndex) add(name string) {
 
 // UnnormalizedHandleNames takes a normalized handle (unique name), and returns the other spellings under which older builds have
 // stored it. It does not query the database.
-func (s *Store) UnnormalizedHandleNames(folded string) []string {
+func (s *Store) UnnormalizedHandleNames(normalized string) []string {
 	s.unnormalizedHandles.mu.RLock()
 	defer s.unnormalizedHandles.mu.RUnlock()
-	return s.unnormalizedHandles.byNormalizedName[folded]
+	return s.unnormalizedHandles.byNormalizedName[normalized]
 }
 
 // loadUnnormalizedHandles builds the index of unnormalized handle names from all non-ASCII names. It runs once per process,

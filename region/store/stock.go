@@ -52,8 +52,8 @@ func newStockTable(s *Store) *classTable[string, crdt.Stock] {
 			selectRecordContentSQL: "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The collation must match that of the enclosing recursive query.
 			selectForReportViewSQL: selectUnsoldStock,
 		},
-		readBatcher: readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeysSQL: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
-		txRowsOf:    cells, queueChangedRows: putStocks, toSnapshotRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
+		readBatcher:  readBatcher[string, crdt.Stock]{store: s, cache: cache, selectByKeysSQL: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
+		rowChangesOf: cells, queueChangedRows: putStocks, toSnapshotRow: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
 		selectKeyRangeSQL:   "select key, " + totals + " from stock" + whereInRange("stock", "key") + " group by key order by key",
 		selectDigestRowsSQL: "select key, " + line + " from stock",
 	}
@@ -86,14 +86,14 @@ func putStocks(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Stock]) {
 	}
 }
 
-func scanStocks(rows pgx.Rows, each func(key, name string, s crdt.Stock) error) error {
+func scanStocks(rows pgx.Rows, visit func(key, name string, s crdt.Stock) error) error {
 	var key, totals string
 	_, err := pgx.ForEachRow(rows, []any{&key, &totals}, func() error {
 		s, err := crdt.ParseStock(totals)
 		if err != nil {
 			return err
 		}
-		return each(key, "", s)
+		return visit(key, "", s)
 	})
 	return err
 }

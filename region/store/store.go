@@ -47,20 +47,20 @@ type Store struct {
 	connConfig *pgx.ConnConfig // connection settings as parsed by Open
 	pool       *pgxpool.Pool
 
-	cache               rowcache.Cache
-	classes             dataClassStores
-	unnormalizedHandles unnormalizedNameIndex
-	textLoadSlots       chan struct{} // semaphore that limits concurrent queries of PreloadTexts
-	pageReadSlots       chan struct{} // semaphore that limits concurrent multi-record reads
-	lastDurable         atomic.Pointer[lastDurableCommit]
-	databaseEncoding    atomic.Pointer[string]
-	writerPID           atomic.Uint32 // process ID of the Postgres backend of the latest session
+	cache                rowcache.Cache
+	classes              dataClassStores
+	unnormalizedHandles  unnormalizedNameIndex
+	textPreloadSemaphore chan struct{} // semaphore that limits concurrent queries of PreloadTexts
+	pageReadSlots        chan struct{} // semaphore that limits concurrent multi-record reads
+	lastDurable          atomic.Pointer[lastDurableCommit]
+	databaseEncoding     atomic.Pointer[string]
+	writerPID            atomic.Uint32 // process ID of the Postgres backend of the latest session
 
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
 	// partitionGeneration is incremented to invalidate all cached information about the log partitions.
-	partitionGeneration atomic.Int64
-	firstSeqs           atomic.Pointer[firstSeqCache]
-	walPositionHidden   atomic.Bool // whether the server refuses to report its WAL position
+	partitionGeneration   atomic.Int64
+	firstRetainedSeqCache atomic.Pointer[firstSeqCache]
+	walPositionHidden     atomic.Bool // whether the server refuses to report its WAL position
 }
 
 // Open creates the readers' connection pool. It does not wait for the database; until the database is reachable, reads
@@ -79,13 +79,13 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		registerFastArrayCodec(conn.TypeMap())
 		return enforceSettings(ctx, conn)
 	}
-	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textLoadSlots: make(chan struct{}, maxConcurrentQueriesPerTable), pageReadSlots: make(chan struct{}, maxConcurrentPageReads)}
+	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textPreloadSemaphore: make(chan struct{}, maxConcurrentQueriesPerTable), pageReadSlots: make(chan struct{}, maxConcurrentPageReads)}
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)
 	}
 	s.classes = newDataClassStores(s)
 	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})
-	s.firstSeqs.Store(&firstSeqCache{})
+	s.firstRetainedSeqCache.Store(&firstSeqCache{})
 	return s, nil
 }
 

@@ -15,23 +15,23 @@ import (
 type classTable[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
-	txRowsOf         func(*state.Rows) map[K]*state.RowChange[R]
+	rowChangesOf     func(*state.Rows) map[K]*state.RowChange[R]
 	queueChangedRows func(*pgx.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
 	toSnapshotRow    func(R) state.Row
 
-	selectSomeMembersSQL string // query for some of the tags or fields of records; "" for data classes that have neither
-	selectKeyRangeSQL    string // query for the rows in a keyRange, in the order of state.Row
-	selectDigestRowsSQL  string // query for each row's key and the text to hash when regions are compared
+	selectTagsOrFieldsSQL string // query for some of the tags or fields of records; "" for data classes that have neither
+	selectKeyRangeSQL     string // query for the rows in a keyRange, in the order of state.Row
+	selectDigestRowsSQL   string // query for each row's key and the text to hash when regions are compared
 }
 
 func (t *classTable[K, R]) queueWrites(b *pgx.Batch, rows *state.Rows) {
-	t.queueChangedRows(b, t.txRowsOf(rows))
+	t.queueChangedRows(b, t.rowChangesOf(rows))
 }
 
 // queueReads implements dataClassStore. For a tag or field it loads the whole record, unless the record is large, so that later
 // reads hit the cache.
 func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
-	cells := t.txRowsOf(rows)
+	cells := t.rowChangesOf(rows)
 	if len(cells) == 0 {
 		return
 	}
@@ -41,8 +41,8 @@ func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
 		return
 	}
 	sql, args := t.selectByKeysSQL, []any{missing.Keys}
-	if t.selectSomeMembersSQL != "" {
-		sql, args = t.selectSomeMembersSQL, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
+	if t.selectTagsOrFieldsSQL != "" {
+		sql, args = t.selectTagsOrFieldsSQL, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		found, err := collectByKey(rows, t.scan)

@@ -20,17 +20,17 @@ func newTagTable(s *Store) *classTable[state.Member, crdt.Dots] {
 	})
 	return &classTable[state.Member, crdt.Dots]{
 		tableLayout: tableLayout{
-			class: region.Tags, table: "tags", ledgerCountsRows: true,
+			class: region.Tags, table: "tags", rowsCountAsSurvivingWrites: true,
 			selectKeysSQL:          "select key from tags where " + whereTagNotDeleted,
 			selectRecordContentSQL: "select distinct tag, '' from tags where key = wanted and " + whereTagNotDeleted,
 			selectMemberNamesSQL:   "select distinct tag from tags where key = wanted order by tag",
 			selectForReportViewSQL: "select key, array_agg(distinct tag order by tag) as value from tags where " + whereTagNotDeleted + " group by key",
 		},
-		readBatcher: readBatcher[state.Member, crdt.Dots]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key, tag", scan: scanTags},
-		txRowsOf:    cells, queueChangedRows: putTags, toSnapshotRow: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
-		selectSomeMembersSQL: selectMembersSQL("tags", "tag", "key, tag, origin, ordinal, seq"),
-		selectKeyRangeSQL:    rows + whereInRange("tags", "key") + " and " + whereTagNotDeleted + " order by key, tag, origin",
-		selectDigestRowsSQL:  "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + whereTagNotDeleted,
+		readBatcher:  readBatcher[state.Member, crdt.Dots]{store: s, cache: cache, selectByKeysSQL: rows + " where key = any($1) order by key, tag", scan: scanTags},
+		rowChangesOf: cells, queueChangedRows: putTags, toSnapshotRow: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
+		selectTagsOrFieldsSQL: selectMembersSQL("tags", "tag", "key, tag, origin, ordinal, seq"),
+		selectKeyRangeSQL:     rows + whereInRange("tags", "key") + " and " + whereTagNotDeleted + " order by key, tag, origin",
+		selectDigestRowsSQL:   "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + whereTagNotDeleted,
 	}
 }
 
@@ -81,7 +81,7 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
 }
 
 // scanTags calls visit once per tag in rows. It expects the columns key, tag, origin, ordinal and seq.
-func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) error {
+func scanTags(rows pgx.Rows, visit func(key, tag string, dots crdt.Dots) error) error {
 	var (
 		key, tag, lastKey, lastTag string
 		dot                        crdt.Dot
@@ -89,7 +89,7 @@ func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) e
 	)
 	_, err := pgx.ForEachRow(rows, []any{&key, &tag, newOriginScanner(&dot.Origin), &dot.Ordinal, &dot.Seq}, func() (err error) {
 		if len(dots) > 0 && (key != lastKey || tag != lastTag) {
-			err, dots = each(lastKey, lastTag, dots), nil
+			err, dots = visit(lastKey, lastTag, dots), nil
 		}
 		lastKey, lastTag, dots = key, tag, append(dots, dot)
 		return err
@@ -97,5 +97,5 @@ func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) e
 	if err != nil || len(dots) == 0 {
 		return err
 	}
-	return each(lastKey, lastTag, dots)
+	return visit(lastKey, lastTag, dots)
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // scanTexts calls visit once per text record in rows. It expects textColumns, ordered by key.
-func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error) error {
+func scanTexts(rows pgx.Rows, visit func(key, name string, runs []text.Run) error) error {
 	var (
 		key, last            string
 		run                  text.Run
@@ -24,7 +24,7 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 	columns := []any{&key, &run.Place, newOriginScanner(&run.Origin), &run.N, &run.Text, &run.Seq, &removed, &after, &seen}
 	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
 		if len(runs) > 0 && key != last {
-			if err := each(last, "", runs); err != nil {
+			if err := visit(last, "", runs); err != nil {
 				return err
 			}
 			runs = nil
@@ -41,7 +41,7 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 	if err != nil || len(runs) == 0 {
 		return err
 	}
-	return each(last, "", runs)
+	return visit(last, "", runs)
 }
 
 // parsedVectorCache caches parsed version vectors by their text. Hits are frequent, because all rows written by one log entry

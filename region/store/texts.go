@@ -150,8 +150,8 @@ func (s *Store) PreloadTexts(ctx context.Context, keys ...string) (size int, err
 		return size, nil
 	}
 	select {
-	case s.textLoadSlots <- struct{}{}:
-		defer func() { <-s.textLoadSlots }()
+	case s.textPreloadSemaphore <- struct{}{}:
+		defer func() { <-s.textPreloadSemaphore }()
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}

@@ -23,7 +23,7 @@ type FieldTombstone struct {
 // row.
 const selectFieldTombstones = `
 	select key, field, stamp, origin, seq, ordinal,
-		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereTombstoneHidesRows + `) or
+		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereSoftDeleteMarker + `) or
 		not exists (select from prefs q where q.key = p.key and q.field > p.field offset 0)
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
@@ -41,18 +41,18 @@ func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit i
 	return page, wrapUnavailable("find tombstones", err)
 }
 
-// whereTombstoneHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
-const whereTombstoneHidesRows = "part like '" + state.SoftDeletedRowPrefix + "%'"
+// whereSoftDeleteMarker is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
+const whereSoftDeleteMarker = "part like '" + state.SoftDeletedRowPrefix + "%'"
 
-// createHidingTombstoneIndex indexes the tombstones of deleted records whose rows are not yet purged.
-const createHidingTombstoneIndex = `do $$ begin if to_regclass('life_hiding') is null then
-create index life_hiding on life (class, key) where ` + whereTombstoneHidesRows + `;
+// createSoftDeleteIndexSQL indexes the tombstones of deleted records whose rows are not yet purged.
+const createSoftDeleteIndexSQL = `do $$ begin if to_regclass('life_hiding') is null then
+create index life_hiding on life (class, key) where ` + whereSoftDeleteMarker + `;
 end if; end $$`
 
-// TombstonesHidingRows returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
+// TombstonesWithUnpurgedRows returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
 // given record. It may exceed limit, so that all tombstones of one record are in the same page.
-func (s *Store) TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]LifecycleRow, error) {
-	const next = whereTombstoneHidesRows + " and (class, key) > ($1, $2)"
+func (s *Store) TombstonesWithUnpurgedRows(ctx context.Context, after region.Ref, limit int) ([]LifecycleRow, error) {
+	const next = whereSoftDeleteMarker + " and (class, key) > ($1, $2)"
 	return s.queryLifecycleRows(ctx, next+` and (class, key) <= (
 		select class, key from (select class, key from life where `+next+` order by class, key limit $3) page order by class desc, key desc limit 1)
 		order by class, key`, className(after.Class), after.Key, limit)

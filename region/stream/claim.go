@@ -22,9 +22,9 @@ const (
 	// quietPeriodBeforeClaim is how long a region's NATS subject must be idle before this process may use it. Another
 	// process that uses the subject would publish every second.
 	quietPeriodBeforeClaim = 2 * time.Second
-	// yieldToRivalAfter is how long this process waits for a competing process to stop using the region's NATS names.
+	// yieldToOtherProcessAfter is how long this process waits for a competing process to stop using the region's NATS names.
 	// It is long enough for a fenced predecessor to shut down.
-	yieldToRivalAfter = 8 * time.Second
+	yieldToOtherProcessAfter = 8 * time.Second
 )
 
 // A streamNameClaim gives one process exclusive use of a region's stream and subject names in a shared NATS cluster. Another
@@ -37,18 +37,18 @@ type streamNameClaim struct {
 	instanceID string // id of this process
 	logger     *slog.Logger
 
-	mu             sync.Mutex
-	connectedAt    time.Time // when this process first connected to the NATS cluster
-	firstAttemptAt time.Time // when this process first tried to claim the region's NATS names
-	heldSince      time.Time // when this process acquired the region's NATS names
-	lostToRival    bool      // whether another process has won the region's NATS names for good
+	mu                 sync.Mutex
+	connectedAt        time.Time // when this process first connected to the NATS cluster
+	firstAttemptAt     time.Time // when this process first tried to claim the region's NATS names
+	heldSince          time.Time // when this process acquired the region's NATS names
+	lostToOtherProcess bool      // whether another process has won the region's NATS names for good
 
 	// The remaining fields describe other processes that publish under this region's NATS names.
 
-	lastRivalReportAt     time.Time // when the last status report of a competing process arrived
-	rivalReady            bool      // whether the competing process last reported that it was ready to serve
-	olderRivalFirstSeenAt time.Time // when this process first saw a competing process with an earlier claim to the NATS names
-	newerRivalLogged      bool      // whether a competing process with a later claim to the NATS names was logged
+	otherProcessLastReportAt   time.Time // when the last status report of a competing process arrived
+	otherProcessReady          bool      // whether the competing process last reported that it was ready to serve
+	earlierClaimantFirstSeenAt time.Time // when this process first saw a competing process with an earlier claim to the NATS names
+	loggedLaterClaimant        bool      // whether a competing process with a later claim to the NATS names was logged
 }
 
 // markConnected records the time of the first connection to the NATS cluster.
@@ -69,16 +69,16 @@ func (c *streamNameClaim) acquire() (since time.Time, err error) {
 	now := time.Now()
 	c.firstAttemptAt = cmp.Or(c.firstAttemptAt, now)
 	switch {
-	case c.lostToRival:
+	case c.lostToOtherProcess:
 		return since, ErrStreamNamesInUse
 	case !c.heldSince.IsZero():
 		return c.heldSince, nil
 	case c.connectedAt.IsZero(), now.Sub(c.connectedAt) < quietPeriodBeforeClaim:
 		return since, errNameClaimPending
-	case now.Sub(c.lastRivalReportAt) >= quietPeriodBeforeClaim:
-	case now.Sub(c.firstAttemptAt) < yieldToRivalAfter:
+	case now.Sub(c.otherProcessLastReportAt) >= quietPeriodBeforeClaim:
+	case now.Sub(c.firstAttemptAt) < yieldToOtherProcessAfter:
 		return since, errNameClaimPending
-	case c.rivalReady:
+	case c.otherProcessReady:
 		c.markLost()
 		return since, ErrStreamNamesInUse
 	}
@@ -87,7 +87,7 @@ func (c *streamNameClaim) acquire() (since time.Time, err error) {
 }
 
 func (c *streamNameClaim) markLost() {
-	c.lostToRival = true
+	c.lostToOtherProcess = true
 	c.logger.Error("another process uses this region's names in the NATS cluster; this one does not ship its log. "+
 		"If it belongs to another world, set nats.world in topology.yaml and restart the regions; if it is a copy of this region, stop one of them",
 		"stream", c.names.streamName())
@@ -102,18 +102,18 @@ func (c *streamNameClaim) observeReport(m *nats.Msg) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.lastRivalReportAt, c.rivalReady = time.Now(), r.Ready
+	c.otherProcessLastReportAt, c.otherProcessReady = time.Now(), r.Ready
 	switch {
 	case !r.Ready:
-		c.olderRivalFirstSeenAt = time.Time{}
-	case c.lostToRival || c.heldSince.IsZero():
+		c.earlierClaimantFirstSeenAt = time.Time{}
+	case c.lostToOtherProcess || c.heldSince.IsZero():
 	case r.claimedNamesBefore(c.heldSince, c.instanceID):
-		c.olderRivalFirstSeenAt = cmp.Or(c.olderRivalFirstSeenAt, c.lastRivalReportAt)
-		if c.lastRivalReportAt.Sub(c.olderRivalFirstSeenAt) >= yieldToRivalAfter {
+		c.earlierClaimantFirstSeenAt = cmp.Or(c.earlierClaimantFirstSeenAt, c.otherProcessLastReportAt)
+		if c.otherProcessLastReportAt.Sub(c.earlierClaimantFirstSeenAt) >= yieldToOtherProcessAfter {
 			c.markLost()
 		}
-	case !c.newerRivalLogged:
-		c.newerRivalLogged = true
+	case !c.loggedLaterClaimant:
+		c.loggedLaterClaimant = true
 		c.logger.Error("another process has begun to use this region's names in the NATS cluster; stop it, or set nats.world in its topology.yaml",
 			"stream", c.names.streamName())
 	}
@@ -121,9 +121,9 @@ func (c *streamNameClaim) observeReport(m *nats.Msg) {
 
 // claimedNamesBefore reports whether the report's sender claimed the region's NATS names before ownClaimTime. Process
 // IDs break a tie. It returns false for older builds, which send no claim time.
-func (r *wireReport) claimedNamesBefore(since time.Time, instance string) bool {
-	if r.StreamNamesClaimedAt.Equal(since) {
-		return r.Instance < instance
+func (r *wireReport) claimedNamesBefore(ownClaimTime time.Time, ownInstanceID string) bool {
+	if r.StreamNamesClaimedAt.Equal(ownClaimTime) {
+		return r.Instance < ownInstanceID
 	}
-	return !r.StreamNamesClaimedAt.IsZero() && r.StreamNamesClaimedAt.Before(since)
+	return !r.StreamNamesClaimedAt.IsZero() && r.StreamNamesClaimedAt.Before(ownClaimTime)
 }

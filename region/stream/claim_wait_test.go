@@ -11,9 +11,9 @@ import (
 // waits for its names too, and does not take it for a rival.
 func TestClaim_WaitsForAProcessThatHasJustEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &streamNameClaim{connectedAt: time.Now(), rivalReady: true}
+		c := &streamNameClaim{connectedAt: time.Now(), otherProcessReady: true}
 		time.Sleep(10 * time.Second)
-		c.lastRivalReportAt = time.Now() // its last report
+		c.otherProcessLastReportAt = time.Now() // its last report
 		if _, err := c.acquire(); !errors.Is(err, errNameClaimPending) {
 			t.Errorf("got %v, want %v", err, errNameClaimPending)
 		}

@@ -22,9 +22,9 @@ const (
 	refillingMetadataKey = "refill"
 )
 
-// noPromptAckHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
+// delayedAckAllowedHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
 // region need not acknowledge such an entry at once. Older builds ignore the header.
-const noPromptAckHeader = "Pangea-Quiet"
+const delayedAckAllowedHeader = "Pangea-Quiet"
 
 // tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
 const tracedHeader = "Pangea-Traced"
@@ -46,7 +46,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 	for _, r := range records {
 		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: nats.Header{}}
 		if r.NoClientWaiting {
-			m.Header.Set(noPromptAckHeader, "1")
+			m.Header.Set(delayedAckAllowedHeader, "1")
 		}
 		if r.Traced {
 			m.Header.Set(tracedHeader, "1")

@@ -4,11 +4,11 @@ package stream
 // NATS cluster.
 type natsNames struct{ namespace, region string }
 
-func (n natsNames) streamName() string          { return "LOG_" + n.qualifiedRegion("_") }
-func (n natsNames) logSubject() string          { return "log." + n.qualifiedRegion(".") }
-func (n natsNames) statusReportSubject() string { return "position." + n.qualifiedRegion(".") }
+func (n natsNames) streamName() string          { return "LOG_" + n.regionWithNamespace("_") }
+func (n natsNames) logSubject() string          { return "log." + n.regionWithNamespace(".") }
+func (n natsNames) statusReportSubject() string { return "position." + n.regionWithNamespace(".") }
 
-func (n natsNames) qualifiedRegion(separator string) string {
+func (n natsNames) regionWithNamespace(separator string) string {
 	if n.namespace == "" {
 		return n.region
 	}

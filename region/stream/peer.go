@@ -59,12 +59,12 @@ const connectTimeout = 5 * time.Second
 // the background. Otherwise an unreachable peer would delay the region's startup.
 type dialer struct {
 	dial.Dialer
-	forcedFailuresLeft int
+	initialDialsToFail int
 }
 
 func (d *dialer) Dial(network, address string) (net.Conn, error) {
-	if d.forcedFailuresLeft > 0 {
-		d.forcedFailuresLeft--
+	if d.initialDialsToFail > 0 {
+		d.initialDialsToFail--
 		return nil, errors.New("connecting in the background")
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // Peer.Close waits for a dial in progress, so limit its duration
@@ -105,7 +105,7 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 }
 
 func (p *Peer) options() []nats.Option {
-	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, forcedFailuresLeft: strings.Count(p.cfg.Address, ",") + 1}
+	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, initialDialsToFail: strings.Count(p.cfg.Address, ",") + 1}
 	options := reconnectOptions(p.cfg.LocalRegion, p.cfg.CredentialsFile, p.cfg.Trust, d, p.cfg.Logger)
 	if p.cfg.Trust.TLSEnabled() && !strings.Contains(p.cfg.Address, "://") { // An address without a URL scheme denotes the peer's embedded NATS server.
 		options = append(options, nats.SetCustomDialer(&peerTLSDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inboxPrefix(p.cfg.LocalRegion)))
@@ -174,11 +174,11 @@ func (p *Peer) connectionContext(ctx context.Context) (context.Context, context.
 }
 
 // wrapError wraps the error of an operation on the peer's stream, or returns ErrLinkLost if there is no connection.
-func (p *Peer) wrapError(ctx context.Context, what string, err error) error {
+func (p *Peer) wrapError(ctx context.Context, action string, err error) error {
 	if context.Cause(ctx) == ErrLinkLost || !p.conn.IsConnected() {
 		return ErrLinkLost
 	}
-	return fmt.Errorf("%s the stream of %s: %w", what, p.cfg.PeerRegion, err)
+	return fmt.Errorf("%s the stream of %s: %w", action, p.cfg.PeerRegion, err)
 }
 
 // Close ends the connection and waits for its callbacks.

@@ -174,7 +174,7 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
 	seq, header := meta.Sequence.Stream, r.Headers()
-	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), NoClientWaiting: header.Get(noPromptAckHeader) != "", Traced: header.Get(tracedHeader) != ""}
+	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), NoClientWaiting: header.Get(delayedAckAllowedHeader) != "", Traced: header.Get(tracedHeader) != ""}
 	return Message{EncodedEntry: record, StreamLastSeq: seq + meta.NumPending}, true, nil
 }
 

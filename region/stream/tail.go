@@ -80,16 +80,16 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 
 // originFromMetadata returns which log a region's stream holds, and whether the stream is still being refilled. It
 // returns the zero Origin if the metadata has no valid epoch.
-func originFromMetadata(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
-	text, refill := metadata[refillingMetadataKey]
-	if !refill {
+func originFromMetadata(regionName string, metadata map[string]string) (o crdt.Origin, refilling bool) {
+	text, refilling := metadata[refillingMetadataKey]
+	if !refilling {
 		text = metadata[epochMetadataKey]
 	}
 	epoch, err := strconv.ParseUint(text, 10, 32)
 	if err != nil || epoch == 0 {
-		return crdt.Origin{}, refill
+		return crdt.Origin{}, refilling
 	}
-	return crdt.Origin{Region: name, Epoch: uint32(epoch)}, refill
+	return crdt.Origin{Region: regionName, Epoch: uint32(epoch)}, refilling
 }
 
 // toEncodedEntry converts the result of a JetStream message lookup to a log entry. A missing or unreadable message

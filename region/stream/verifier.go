@@ -19,7 +19,7 @@ type publisherVerifier struct {
 	firstReportArrived chan struct{} // closed when the first status report has been checked
 
 	mu                  sync.Mutex
-	firstOwnerCheckAt   time.Time // when the wait for the peer's first status report began
+	reportWaitStartedAt time.Time // when the wait for the peer's first status report began
 	gotReport           bool      // whether at least one status report has arrived
 	confirmedInstanceID string    // the last process id that the peer confirmed
 	lastConfirmErr      error     // why the sender of the last status report could not be confirmed as the peer, or nil
@@ -76,8 +76,8 @@ func (v *publisherVerifier) checkStreamOwner(ctx context.Context) error {
 		return nil
 	}
 	v.mu.Lock()
-	v.firstOwnerCheckAt = cmp.Or(v.firstOwnerCheckAt, time.Now())
-	timeout := time.After(quietPeriodBeforeClaim - time.Since(v.firstOwnerCheckAt))
+	v.reportWaitStartedAt = cmp.Or(v.reportWaitStartedAt, time.Now())
+	timeout := time.After(quietPeriodBeforeClaim - time.Since(v.reportWaitStartedAt))
 	v.mu.Unlock()
 	select {
 	case <-v.firstReportArrived:

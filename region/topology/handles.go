@@ -27,7 +27,7 @@ func (h HandleSharding) Owner(name string) string {
 	shard := h.Shard(name)
 	for region, ranges := range h.ShardsByHome {
 		for r := range strings.SplitSeq(ranges, ",") {
-			if first, last, err := parseRange(r); err == nil && first <= shard && shard <= last {
+			if first, last, err := parseShardRange(r); err == nil && first <= shard && shard <= last {
 				return region
 			}
 		}
@@ -40,7 +40,7 @@ func (h HandleSharding) ownerOfEachShard() ([]string, error) {
 	owners := make([]string, h.Shards)
 	for region, ranges := range h.ShardsByHome {
 		for r := range strings.SplitSeq(ranges, ",") {
-			first, last, err := parseRange(r)
+			first, last, err := parseShardRange(r)
 			if err != nil || first < 0 || last >= h.Shards || first > last {
 				return nil, fmt.Errorf("handles.owners: %s: %q is no range within 0-%d", region, r, h.Shards-1)
 			}
@@ -58,7 +58,7 @@ func (h HandleSharding) ownerOfEachShard() ([]string, error) {
 	return owners, nil
 }
 
-func parseRange(s string) (first, last int, err error) {
+func parseShardRange(s string) (first, last int, err error) {
 	from, to, isRange := strings.Cut(strings.TrimSpace(s), "-")
 	if first, err = strconv.Atoi(from); err != nil || !isRange {
 		return first, first, err

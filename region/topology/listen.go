@@ -32,8 +32,8 @@ func bindAddress(host, address string) string {
 	return withHost(host, address)
 }
 
-// validateListen checks that each "listen" setting is a host without a port.
-func (t *Topology) validateListen() error {
+// validateListenHosts checks that each "listen" setting is a host without a port.
+func (t *Topology) validateListenHosts() error {
 	all := map[string]string{}
 	for _, r := range t.Regions {
 		all[r.Name] = r.Listen

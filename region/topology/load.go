@@ -59,13 +59,13 @@ func decodeWithDefaults(text []byte) (*Topology, error) {
 	if err := t.validateNames(); err != nil {
 		return nil, err
 	}
-	t.fillWitness()
-	linked := t.needsDefaultLinks()
-	if err := t.fillAddresses(); err != nil {
+	t.fillDefaultWitnessAddresses()
+	linked := t.needsDefaultLinkProxies()
+	if err := t.fillDefaultAddresses(); err != nil {
 		return nil, err
 	}
 	if linked {
-		t.fillLinks()
+		t.fillDefaultLinkProxies()
 	}
 	t.fillDefaultRTTs()
 	t.fillDefaultShardOwners()

@@ -27,8 +27,8 @@ func (t *Topology) services(r *Region) []service {
 	return append(all, service{"postgres", "postgres", &r.Postgres, 5401})
 }
 
-// fillAddresses assigns a default loopback address to every service that has no address.
-func (t *Topology) fillAddresses() error {
+// fillDefaultAddresses assigns a default loopback address to every service that has no address.
+func (t *Topology) fillDefaultAddresses() error {
 	remote := t.firstNonLoopbackSetting()
 	for i := range t.Regions {
 		r := &t.Regions[i]
@@ -69,12 +69,12 @@ func (t *Topology) firstNonLoopbackSetting() string {
 	return ""
 }
 
-// needsDefaultLinks reports whether connections between regions get default toxiproxy addresses. That requires several
+// needsDefaultLinkProxies reports whether connections between regions get default toxiproxy addresses. That requires several
 // regions, all on this machine.
 //
 // If topology.yaml lists some proxies, the rest get defaults; "listeners: {}" disables all proxies. If the file does
 // not mention proxies, they are added unless a region has an explicit HTTP or NATS address.
-func (t *Topology) needsDefaultLinks() bool {
+func (t *Topology) needsDefaultLinkProxies() bool {
 	if len(t.Regions) < 2 || t.firstNonLoopbackSetting() != "" {
 		return false
 	}
@@ -84,9 +84,9 @@ func (t *Topology) needsDefaultLinks() bool {
 	return !slices.ContainsFunc(t.Regions, func(r Region) bool { return r.HTTP != "" || r.NATS != "" })
 }
 
-// fillLinks assigns default addresses to the proxies between regions. A port's last two digits number the dialing and
+// fillDefaultLinkProxies assigns default addresses to the proxies between regions. A port's last two digits number the dialing and
 // the target region: 21012 leads from the first region to the second. The witness has the number 0.
-func (t *Topology) fillLinks() {
+func (t *Topology) fillDefaultLinkProxies() {
 	t.Links.ToxiproxyAPI = cmp.Or(t.Links.ToxiproxyAPI, loopbackAddress(8474))
 	if t.Links.Listeners == nil {
 		t.Links.Listeners = map[string]string{}

@@ -11,7 +11,7 @@ import (
 )
 
 // validatePins checks that each pin has a valid prefix and a known home region, and that no key can match two pins.
-func validatePins(pins, unpin region.Pins, known map[string]bool) error {
+func validatePins(pins, unpin region.Pins, knownRegions map[string]bool) error {
 	for prefix, home := range unpin {
 		if home == "" || pins[prefix] == home {
 			return fmt.Errorf("unpin: %q: name the previous home of the prefix, and remove that pin from pins", prefix)
@@ -21,7 +21,7 @@ func validatePins(pins, unpin region.Pins, known map[string]bool) error {
 		if prefix == "" || len(prefix) > 64 || !utf8.ValidString(prefix) || strings.ContainsFunc(prefix, unicode.IsControl) {
 			return fmt.Errorf("pins: %q: write a prefix of keys, of 1 to 64 bytes without control characters, such as \"gdpr:\"", prefix)
 		}
-		if !known[home] {
+		if !knownRegions[home] {
 			return fmt.Errorf("pins: there is no region %q for keys with the prefix %q, and no other one has their records", home, prefix)
 		}
 		if shorter, _ := pins.Find(prefix[:len(prefix)-1]); shorter != "" {

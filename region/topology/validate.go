@@ -18,13 +18,13 @@ func (t *Topology) Validate() error {
 	return errors.Join(
 		t.validateNames(),
 		t.validateAddresses(),
-		t.validateListen(),
+		t.validateListenHosts(),
 		t.NATS.validate(t.Regions),
 		t.validateRTT(known),
 		t.validateLinks(),
 		t.Handles.validate(known),
 		t.Retention.validate(),
-		t.validateRelayClockRouter(known),
+		t.validateRelayClockAndRouterSections(known),
 		t.validateCORSOrigins(),
 		t.validateTrust(),
 		validatePins(t.Pins, t.PinsToRemove, known),
@@ -60,10 +60,10 @@ func isValidName(s string) bool {
 }
 
 // validateRTT checks that every pair of regions has exactly one round-trip time.
-func (t *Topology) validateRTT(known map[string]bool) error {
+func (t *Topology) validateRTT(knownRegions map[string]bool) error {
 	for pair := range t.RTT {
 		a, b, _ := strings.Cut(pair, "-")
-		is := func(name string) bool { return known[name] || t.Witness != nil && name == region.Witness }
+		is := func(name string) bool { return knownRegions[name] || t.Witness != nil && name == region.Witness }
 		if !is(a) || !is(b) || a == b {
 			return fmt.Errorf("rtt: %q is not a pair of regions", pair)
 		}
@@ -104,8 +104,8 @@ func (r Retention) validate() error {
 	return nil
 }
 
-// validateRelayClockRouter checks the sections relay, clock and router.
-func (t *Topology) validateRelayClockRouter(known map[string]bool) error {
+// validateRelayClockAndRouterSections checks the sections relay, clock and router.
+func (t *Topology) validateRelayClockAndRouterSections(knownRegions map[string]bool) error {
 	var errs []error
 	if t.Relay.Enabled && t.Relay.AfterUnreachableFor <= 0 {
 		errs = append(errs, errors.New("relay.after must be positive (use relay.enabled: false to switch it off)"))
@@ -114,7 +114,7 @@ func (t *Topology) validateRelayClockRouter(known map[string]bool) error {
 		errs = append(errs, fmt.Errorf("clock: mode is %q, want hlc or wall", m))
 	}
 	for name := range t.Clock.Skew {
-		if !known[name] {
+		if !knownRegions[name] {
 			errs = append(errs, fmt.Errorf("clock: skew of %q: there is no such region", name))
 		}
 	}

@@ -9,8 +9,8 @@ type Witness struct {
 	Listen string `yaml:"listen,omitempty"` // host to bind, if it differs from the advertised addresses
 }
 
-// fillWitness assigns default loopback addresses to a witness that has none.
-func (t *Topology) fillWitness() {
+// fillDefaultWitnessAddresses assigns default loopback addresses to a witness that has none.
+func (t *Topology) fillDefaultWitnessAddresses() {
 	if w := t.Witness; w != nil {
 		w.HTTP = cmp.Or(w.HTTP, loopbackAddress(8110))
 		w.NATS = cmp.Or(w.NATS, loopbackAddress(4210))

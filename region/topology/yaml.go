@@ -34,19 +34,19 @@ func decode(text []byte, t *Topology) (err error) {
 	if content == nil {
 		return nil
 	}
-	r := &literalVisitor{}
+	r := &yamlLiteralChecker{}
 	if ast.Walk(r, content); r.err != nil {
 		return r.err
 	}
 	return yaml.NodeToValue(content, t, yaml.Strict())
 }
 
-// literalVisitor keeps map keys as written, and rejects numbers with a leading zero. YAML would read the key 0041 as
+// yamlLiteralChecker keeps map keys as written, and rejects numbers with a leading zero. YAML would read the key 0041 as
 // 33, and 010000 as 4096.
-type literalVisitor struct{ err error }
+type yamlLiteralChecker struct{ err error }
 
 // Visit implements ast.Visitor.
-func (r *literalVisitor) Visit(node ast.Node) ast.Visitor {
+func (r *yamlLiteralChecker) Visit(node ast.Node) ast.Visitor {
 	switch n := node.(type) {
 	case *ast.MappingValueNode:
 		r.visitKey(n)
@@ -63,7 +63,7 @@ func (r *literalVisitor) Visit(node ast.Node) ast.Visitor {
 
 // visitKey turns a map key into a string, exactly as written. It rejects the keys "witness" and "listeners" if they
 // have no value, which could mean either enabled or disabled.
-func (r *literalVisitor) visitKey(n *ast.MappingValueNode) {
+func (r *yamlLiteralChecker) visitKey(n *ast.MappingValueNode) {
 	key := n.Key.GetToken()
 	if value := n.Value.GetToken(); value.Type == token.ImplicitNullType && (key.Value == "witness" || key.Value == "listeners") {
 		r.err = errorAt(n.Key, key.Value+" is empty: write "+key.Value+": {}, or remove the line")
@@ -77,7 +77,7 @@ func (r *literalVisitor) visitKey(n *ast.MappingValueNode) {
 }
 
 // errorAt returns an error prefixed with the line and column of a YAML node.
-func errorAt(at ast.Node, what string) error {
+func errorAt(at ast.Node, message string) error {
 	p := at.GetToken().Position
-	return fmt.Errorf("[%d:%d] %s", p.Line, p.Column, what)
+	return fmt.Errorf("[%d:%d] %s", p.Line, p.Column, message)
 }

@@ -36,12 +36,12 @@ func New(log *slog.Logger) *Tracer {
 type Headers interface{ PeekAll(name string) [][]byte }
 
 // Begin returns the trace of a request, nil if it has no valid traceparent.
-func (t *Tracer) Begin(head Headers) *Request {
-	parents := toStrings(head.PeekAll("Traceparent"))
+func (t *Tracer) Begin(requestHeaders Headers) *Request {
+	parents := toStrings(requestHeaders.PeekAll("Traceparent"))
 	if parents == nil {
 		return nil
 	}
-	headers, ok := traceparent.Parse(parents, toStrings(head.PeekAll("Tracestate")))
+	headers, ok := traceparent.Parse(parents, toStrings(requestHeaders.PeekAll("Tracestate")))
 	if !ok {
 		return nil
 	}

@@ -81,9 +81,9 @@ func (c *serverConn) Read(p []byte) (int, error) {
 	return c.Read(p)
 }
 
-func (c *serverConn) handshake(read []byte) error {
+func (c *serverConn) handshake(alreadyRead []byte) error {
 	c.keys = c.trust.keys.Load()
-	secured := tls.Server(&prefixedConn{c.Conn, read}, c.trust.handshakeConfig())
+	secured := tls.Server(&prefixedConn{c.Conn, alreadyRead}, c.trust.handshakeConfig())
 	c.tlsConn.Store(secured)
 	if err := secured.Handshake(); err != nil {
 		if !errors.Is(err, io.EOF) {
@@ -118,7 +118,7 @@ func (c *serverConn) Close() error {
 
 // PrependBytes returns a connection that first replays the given bytes, which were already consumed from c, and then reads on
 // from c.
-func PrependBytes(c net.Conn, read []byte) net.Conn { return &prefixedConn{c, read} }
+func PrependBytes(c net.Conn, prefix []byte) net.Conn { return &prefixedConn{c, prefix} }
 
 type prefixedConn struct {
 	net.Conn

@@ -26,20 +26,20 @@ func RevocationListFile(dir string) string { return filepath.Join(dir, "revoked"
 
 // accessPolicy is an immutable snapshot of the trusted CAs, the tokens and the revoked certificates.
 type accessPolicy struct {
-	contentsByPath         map[string]string // contents of the source files, by path
-	authorities            []*x509.Certificate
-	roots                  *x509.CertPool             // the trusted CA certificates, as a pool for verification
-	rolesByTokenHash       map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
-	revokedCertIDs         map[string]bool            // revoked serial numbers and fingerprints
-	ambiguousRevokedSerial string                     // a revoked serial number that is too short to be unique, or ""
-	parseErr               error                      // describes the invalid entries that were skipped
+	contentsByPath        map[string]string // contents of the source files, by path
+	authorities           []*x509.Certificate
+	roots                 *x509.CertPool             // the trusted CA certificates, as a pool for verification
+	rolesByTokenHash      map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
+	revokedCertIDs        map[string]bool            // revoked serial numbers and fingerprints
+	tooShortRevokedSerial string                     // a revoked serial number that is too short to be unique, or ""
+	parseErr              error                      // describes the invalid entries that were skipped
 }
 
 // readPolicyFiles reads ca.pem, the optional revocation list and, if withTokens is set, the optional token files. An
 // unusable file is reported in errs and keeps its previous content.
-func readPolicyFiles(dir string, tokens bool, previous map[string]string) (files map[string]string, errs error) {
+func readPolicyFiles(dir string, withTokens bool, previous map[string]string) (files map[string]string, errs error) {
 	names := []string{AuthorityFile(dir), RevocationListFile(dir)}
-	if tokens {
+	if withTokens {
 		names = append(names, TokenFile(dir, RoleReader), TokenFile(dir, RoleWriter), TokenFile(dir, RoleOperator))
 	}
 	files = map[string]string{}
@@ -65,7 +65,7 @@ func parsePolicy(dir string, files map[string]string, previous *accessPolicy) *a
 	}
 	for _, role := range []Role{RoleOperator, RoleWriter, RoleReader} { // A token that is in two files gets the lower role.
 		a.parseErr = errors.Join(a.parseErr, parseEachLine(files, TokenFile(dir, role), func(token string) error {
-			if !isToken(token) {
+			if !isWellFormedToken(token) {
 				return fmt.Errorf("want a token of at least %d characters of ASCII without spaces, or a comment after #", minTokenLength)
 			}
 			a.rolesByTokenHash[sha256.Sum256([]byte(token))] = role
@@ -80,14 +80,14 @@ func parsePolicy(dir string, files map[string]string, previous *accessPolicy) *a
 	return a
 }
 
-func isToken(line string) bool {
+func isWellFormedToken(line string) bool {
 	return len(line) >= minTokenLength && !strings.ContainsFunc(line, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
 // parseEachLine calls parse for each line of file, and returns the first error. The error has the line's number but not its
 // content, which may be secret.
 func parseEachLine(files map[string]string, file string, parse func(string) error) (err error) {
-	for n, line := range contentLines(files[file]) {
+	for n, line := range nonCommentLines(files[file]) {
 		if bad := parse(line); bad != nil && err == nil {
 			err = fmt.Errorf("%s, line %d: %w", file, n, bad)
 		}
@@ -95,8 +95,8 @@ func parseEachLine(files map[string]string, file string, parse func(string) erro
 	return err
 }
 
-// contentLines yields the lines of text with their numbers, without comments and blank lines.
-func contentLines(text string) iter.Seq2[int, string] {
+// nonCommentLines yields the lines of text with their numbers, without comments and blank lines.
+func nonCommentLines(text string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		for i, line := range strings.Split(text, "\n") {
 			line, _, _ = strings.Cut(" "+strings.ReplaceAll(line, "\t", " "), " #")
@@ -112,8 +112,8 @@ func contentLines(text string) iter.Seq2[int, string] {
 func MostPrivilegedToken(dir string) string {
 	for _, role := range slices.Backward(UserRoles()) {
 		text, _ := textfile.Read(TokenFile(dir, role))
-		for _, token := range contentLines(string(text)) {
-			if isToken(token) {
+		for _, token := range nonCommentLines(string(text)) {
+			if isWellFormedToken(token) {
 				return token
 			}
 		}

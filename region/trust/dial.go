@@ -34,7 +34,7 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 		if err != nil {
 			return nil, err
 		}
-		secured, err := t.ClientHandshake(ctx, c, identityAt(world(), address))
+		secured, err := t.ClientHandshake(ctx, c, expectedIdentityAt(world(), address))
 		if _, speaksPlain := errors.AsType[tls.RecordHeaderError](err); speaksPlain && t.cfg.Insecure {
 			return base(ctx, network, address)
 		}
@@ -45,9 +45,9 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 	}
 }
 
-// identityAt returns the identity that the server at address must present. The address may be the server's own, or that
+// expectedIdentityAt returns the identity that the server at address must present. The address may be the server's own, or that
 // of a proxy in front of it. The result is the zero Identity if the topology does not list the address.
-func identityAt(world *topology.Topology, address string) Identity {
+func expectedIdentityAt(world *topology.Topology, address string) Identity {
 	for _, r := range world.Regions {
 		switch address {
 		case r.HTTP, r.WithListenAddresses().HTTP:
@@ -70,7 +70,7 @@ func identityAt(world *topology.Topology, address string) Identity {
 // ClientHandshake runs a TLS handshake on c, and verifies that the server has the identity want. It closes c on error.
 // The returned connection fails once the server's certificate is no longer trusted.
 func (t *Trust) ClientHandshake(ctx context.Context, c net.Conn, want Identity) (*tls.Conn, error) {
-	ctx, cancel := dial.WithSoftTimeout(ctx, handshakeTimeout)
+	ctx, cancel := dial.WithLoadTolerantTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	under := &clientConn{Conn: c, trust: t, keys: t.keys.Load()}
 	secured := tls.Client(under, &tls.Config{
@@ -86,11 +86,11 @@ func (t *Trust) ClientHandshake(ctx context.Context, c net.Conn, want Identity) 
 	return secured, nil
 }
 
-func (c *clientConn) verifyServer(sent []*x509.Certificate, want Identity) error {
+func (c *clientConn) verifyServer(presented []*x509.Certificate, want Identity) error {
 	if want == (Identity{}) {
 		return errors.New("topology.yaml does not have the address")
 	}
-	return cmp.Or(c.acceptChain(&Chain{certs: sent, usage: x509.ExtKeyUsageServerAuth}), checkIdentity(sent[0], want))
+	return cmp.Or(c.acceptChain(&Chain{certs: presented, usage: x509.ExtKeyUsageServerAuth}), checkIdentity(presented[0], want))
 }
 
 // IsCertRejected reports whether a read error means that the server rejected the client certificate. In TLS 1.3 that

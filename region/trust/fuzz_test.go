@@ -21,7 +21,7 @@ func FuzzTokens(f *testing.F) {
 		if token := parseToken([]byte(header)); a.rolesByTokenHash[sha256.Sum256(token)] != RoleNone && (len(token) < minTokenLength || !strings.Contains(tokens, string(token))) {
 			t.Errorf("%q is admitted", header)
 		}
-		for _, line := range contentLines(tokens) {
+		for _, line := range nonCommentLines(tokens) {
 			if a.rolesByTokenHash[sha256.Sum256([]byte(line))] == RoleNone && err == nil {
 				t.Errorf("%q is neither a token nor an error", line)
 			}
@@ -52,7 +52,7 @@ func FuzzRevoked(f *testing.F) {
 		if a.revokedCertIDs["former"] != (err != nil) {
 			t.Errorf("the error is %v, and revoked are %v", err, a.revokedCertIDs)
 		}
-		for _, line := range contentLines(string(text)) {
+		for _, line := range nonCommentLines(string(text)) {
 			digits := strings.ReplaceAll(line, ":", "")
 			serial, notHex := hex.DecodeString(strings.Repeat("0", len(digits)%2) + digits)
 			if valid := notHex == nil && digits != ""; valid && !a.revokedCertIDs[Serial(&x509.Certificate{SerialNumber: new(big.Int).SetBytes(serial)})] || !valid && err == nil {

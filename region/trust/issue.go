@@ -118,14 +118,14 @@ func writeAtomically(file string, content []byte, mode os.FileMode) error {
 // ServerHosts returns the identity of each server in world, with the host names that its certificate must cover.
 func ServerHosts(world *topology.Topology) map[Identity][]string {
 	parts := map[Identity][]string{}
-	for h, host := range hostsOf(world) {
+	for h, host := range configuredHostByServer(world) {
 		parts[h] = slices.Compact(slices.Sorted(slices.Values([]string{host, "localhost", "127.0.0.1", "::1"})))
 	}
 	return parts
 }
 
-// hostsOf returns the host that topology.yaml configures for each server.
-func hostsOf(world *topology.Topology) map[Identity]string {
+// configuredHostByServer returns the host that topology.yaml configures for each server.
+func configuredHostByServer(world *topology.Topology) map[Identity]string {
 	hosts := map[Identity]string{}
 	for _, r := range world.Regions {
 		hosts[Identity{KindRegion, r.Name}], _, _ = net.SplitHostPort(r.HTTP)
@@ -139,12 +139,12 @@ func hostsOf(world *topology.Topology) map[Identity]string {
 
 // CreateMissingCredentials creates the credentials that the trust directory lacks: the CA, a certificate for each server, and a
 // token for each role. It returns the paths of the new files.
-func CreateMissingCredentials(world *topology.Topology) (made []string, err error) {
+func CreateMissingCredentials(world *topology.Topology) (createdFiles []string, err error) {
 	dir := world.TrustDir()
 	unless := func(file string, write func() error) {
 		if _, missing := os.Stat(file); err == nil && errors.Is(missing, os.ErrNotExist) {
 			if err = write(); err == nil {
-				made = append(made, file)
+				createdFiles = append(createdFiles, file)
 			}
 		}
 	}
@@ -155,6 +155,6 @@ func CreateMissingCredentials(world *topology.Topology) (made []string, err erro
 	for _, role := range UserRoles() {
 		unless(TokenFile(dir, role), func() error { return writeAtomically(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
 	}
-	slices.Sort(made)
-	return made, err
+	slices.Sort(createdFiles)
+	return createdFiles, err
 }

@@ -46,7 +46,7 @@ func (a *accessPolicy) addRevocation(line string) error {
 	}
 	a.revokedCertIDs[n.Text(16)] = true
 	if len(n.Text(16)) < minUniqueSerialDigits {
-		a.ambiguousRevokedSerial = line
+		a.tooShortRevokedSerial = line
 	} else if _, decimal := n.SetString(line, 10); decimal {
 		a.revokedCertIDs[n.Text(16)] = true
 	}

@@ -56,7 +56,7 @@ func accessRules() []accessRule {
 
 // RequiredRole returns the role that a request needs, and whether other regions may send it. For a path without a rule,
 // knownPath is false and a default role is returned, so that only authorized callers see the 404.
-func RequiredRole(method, path string) (role Role, peers, known bool) {
+func RequiredRole(method, path string) (role Role, peersAllowed, knownPath bool) {
 	found := accessRule{readRole: RoleReader, writeRole: RoleWriter}
 	path = strings.TrimPrefix(path, "/")
 	for _, r := range accessRules() {

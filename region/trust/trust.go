@@ -29,7 +29,7 @@ type Config struct {
 
 // ConfigFor derives the Config of the process with the identity self from the cluster's topology.
 func ConfigFor(world *topology.Topology, self Identity) Config {
-	return Config{Dir: world.TrustDir(), Insecure: world.Insecure, Self: self, Host: hostsOf(world)[self]}
+	return Config{Dir: world.TrustDir(), Insecure: world.Insecure, Self: self, Host: configuredHostByServer(world)[self]}
 }
 
 // Trust holds the credentials and access policy of one process. A nil Trust means that TLS is disabled.
@@ -87,9 +87,9 @@ func (t *Trust) reloadPolicy() error {
 	settled := t.lastFileContents == nil || maps.Equal(files, t.lastFileContents)
 	if t.lastFileContents = files; settled && !maps.Equal(files, previous.contentsByPath) {
 		a := parsePolicy(t.cfg.Dir, files, previous)
-		if t.policy.Store(a); a.ambiguousRevokedSerial != "" {
+		if t.policy.Store(a); a.tooShortRevokedSerial != "" {
 			t.cfg.Logger.Warn("a short serial number revokes the certificate of every issuer with that hexadecimal number, and no authority: write the fingerprint of the key instead",
-				"file", RevocationListFile(t.cfg.Dir), "serial", a.ambiguousRevokedSerial)
+				"file", RevocationListFile(t.cfg.Dir), "serial", a.tooShortRevokedSerial)
 		}
 	}
 	return err

@@ -17,7 +17,7 @@ import (
 
 // appendWrites commits queued client writes as one log entry, and returns their number. The log must first pass the
 // rollback check (I14). If alsoMerge is true, the same transaction merges entries received from peers.
-func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err error) {
+func (w *Writer) appendWrites(ctx context.Context, alsoMerge bool) (writes int, err error) {
 	if !w.mayAppend() {
 		if err := w.stepRecovery(ctx, recovery.WriteWaiting); err != nil {
 			return 0, err
@@ -34,7 +34,7 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 	if len(g.writes) == 0 {
 		return 0, nil
 	}
-	if merges {
+	if alsoMerge {
 		g.piggybackedMerge = w.takeDeliveries()
 		g.piggybackedMerge.toApply = w.selectEntriesToApply(maxPiggybackedEvents)
 	}
@@ -147,7 +147,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.MaxPurgedStamp, w.cfg.Clock)
 	p.Now, p.ActiveErasures, view = now, w.activeErasures, w.tracker.View()
-	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.collectedTexts
+	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.purgedTextDeletions
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
 	for i := range g.writes {
 		if w.planWrite(p, view, &g.writes[i]); errors.Is(g.writes[i].err, state.ErrPartialBatch) {
@@ -184,12 +184,12 @@ func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*
 }
 
 // appliedVectorAfter returns the region's applied vector as it will be once pendingProgress is committed.
-func (w *Writer) appliedVectorAfter(moved map[crdt.Origin]region.LogProgress) crdt.Vector {
-	if len(moved) == 0 {
+func (w *Writer) appliedVectorAfter(pendingProgress map[crdt.Origin]region.LogProgress) crdt.Vector {
+	if len(pendingProgress) == 0 {
 		return w.applied
 	}
 	applied := w.applied.Clone()
-	for log, p := range moved {
+	for log, p := range pendingProgress {
 		applied[log] = p.Applied
 	}
 	return applied

@@ -32,7 +32,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.noteWriteSucceeded()
 	w.metrics.countLedgerDelta(c.LedgerDelta)
 	w.cfg.OnCommit(c.Rows)
-	w.collectedTexts.Add(c.Rows)
+	w.purgedTextDeletions.Add(c.Rows)
 	w.markEscrowAccountInUse(c.LocalEntry)
 	w.detectLostEscrowAccounts(c.Rows)
 	w.refreshAppliedVector()
@@ -69,7 +69,7 @@ func (w *Writer) refreshAppliedVector() {
 
 // publishState passes the database's committed state to the tracker. newlyStored lists the peers' entries in the last
 // commit. It triggers a rollback check if a stored entry depends on a missing entry of this region (I14).
-func (w *Writer) publishState(stores ...*region.Entry) {
+func (w *Writer) publishState(newlyStored ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
 	stored, ordinals, sums := make(crdt.Vector, n), make(crdt.Vector, n), make(map[crdt.Origin]region.Checksum, n)
@@ -88,7 +88,7 @@ func (w *Writer) publishState(stores ...*region.Entry) {
 		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.Membership(),
 		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.SyncedWithPeers() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.MaxAppliedFormat,
-		MayDelayReport:      len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.NoClientWaiting }),
+		MayDelayReport:      len(newlyStored) > 0 && !slices.ContainsFunc(newlyStored, func(e *region.Entry) bool { return !e.NoClientWaiting }),
 		LastEntryNeedingAck: w.lastEntryNeedingAck,
 	})
 }

@@ -36,7 +36,7 @@ func (w *Writer) BeginDelivery() (done func()) { return w.tracker.BeginDelivery(
 // while the database is unavailable or may need a snapshot first.
 func (w *Writer) WaitAcceptingDeliveries(ctx context.Context) error {
 	w.mu.Lock()
-	merging := w.deliveriesOpen
+	merging := w.acceptingDeliveriesSignal
 	w.mu.Unlock()
 	select {
 	case <-merging:
@@ -46,16 +46,16 @@ func (w *Writer) WaitAcceptingDeliveries(ctx context.Context) error {
 	}
 }
 
-func (w *Writer) setAcceptsDeliveries(merges bool) {
-	if merges == w.acceptsDeliveries {
+func (w *Writer) setAcceptsDeliveries(accept bool) {
+	if accept == w.acceptsDeliveries {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.acceptsDeliveries = merges; merges {
-		close(w.deliveriesOpen)
+	if w.acceptsDeliveries = accept; accept {
+		close(w.acceptingDeliveriesSignal)
 	} else {
-		w.deliveriesOpen = make(chan struct{})
+		w.acceptingDeliveriesSignal = make(chan struct{})
 	}
 }
 

@@ -101,12 +101,12 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.WriterActions, peers
 
 // nextEpoch returns an epoch number above last that encodes the unsynced flag (see crdt.Origin.Unsynced). Unless all
 // peers have reported, higher epochs may be in use, so it adds a random amount to avoid a collision.
-func nextEpoch(last uint32, all, unsynced bool) uint32 {
+func nextEpoch(last uint32, allPeersReported, unsynced bool) uint32 {
 	next := crdt.Origin{Epoch: last + 1}
 	if unsynced {
 		next.Epoch = max(next.Epoch, crdt.FirstUnsynced)
 	}
-	if !all {
+	if !allPeersReported {
 		next.Epoch += 1 + rand.Uint32N(1<<17)
 	}
 	if next.Unsynced() != unsynced {

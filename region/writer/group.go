@@ -63,13 +63,13 @@ func (g *commitGroup) fits(w *region.Write) bool {
 
 // needsNoPeerAck reports whether no client waits for a peer to acknowledge a write of the group.
 func (g *commitGroup) needsNoPeerAck() bool {
-	return !slices.ContainsFunc(g.writes, func(m groupedWrite) bool { return m.write.AwaitsReplication || m.write.HasHandles() })
+	return !slices.ContainsFunc(g.writes, func(m groupedWrite) bool { return m.write.AwaitsReplication || m.write.ChangesHandles() })
 }
 
 // estimateSize returns an upper bound of the bytes that the write w adds to a log entry. Writes that may be slow to
 // process get an inflated estimate, so that fewer of them share a transaction.
 func (g *commitGroup) estimateSize(w *region.Write) int {
-	if w.Op == region.AtomicBatch && w.TextsReusedAfterEdit() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
+	if w.Op == region.AtomicBatch && w.TextKeysWrittenAgainInBatch() != nil { // A batch that edits a text repeatedly is slow, so it is committed alone.
 		return state.MaxEventBytes
 	}
 	if w.Op.Deletes() && !g.lazyDeletionEnabled && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // Deleting a multi-row record may be slow, so allow only a few per commit.
@@ -99,7 +99,7 @@ func (g *commitGroup) estimateSize(w *region.Write) int {
 
 // setResultVectors puts the version vector of the group commit into each write's result, including the results saved for
 // idempotent retries. It reports whether any new idempotency key must be saved.
-func (g *commitGroup) setResultVectors(p *state.Plan) (remembered bool) {
+func (g *commitGroup) setResultVectors(p *state.Plan) (hasNewIdempotencyKey bool) {
 	vector := p.VectorAfterCommit()
 	for i := range g.writes {
 		if g.writes[i].result.Vector == nil {
@@ -108,10 +108,10 @@ func (g *commitGroup) setResultVectors(p *state.Plan) (remembered bool) {
 	}
 	for _, cell := range p.Rows.Idempotency {
 		if cell.New.KeyAlreadyUsed() && cell.New.Result.Vector == nil {
-			cell.New.Result.Vector, remembered = vector, true
+			cell.New.Result.Vector, hasNewIdempotencyKey = vector, true
 		}
 	}
-	return remembered
+	return hasNewIdempotencyKey
 }
 
 func (g *commitGroup) sendResults() {

@@ -63,7 +63,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 }
 
 func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snapshot.Reader) error {
-	logs, err := w.mergeProgress(ctx, ours.Header, theirs.Header)
+	logs, err := w.logProgressAfterInstall(ctx, ours.Header, theirs.Header)
 	if err != nil {
 		return err
 	}
@@ -93,15 +93,15 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 	return tx.Commit(ctx, logs, max(w.session.Head().MaxPurgedStamp, theirs.Header.StampFloor))
 }
 
-// mergeProgress returns the progress of each log after the snapshot is installed.
-func (w *Writer) mergeProgress(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.LogProgress, error) {
+// logProgressAfterInstall returns the progress of each log after the snapshot is installed.
+func (w *Writer) logProgressAfterInstall(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.LogProgress, error) {
 	logs := map[crdt.Origin]region.LogProgress{}
 	own := w.session.Head().Origin
 	for log, p := range theirs.Logs {
 		if err := w.checkSameHistory(ctx, log, ours.Logs[log], p); err != nil {
 			return nil, err
 		}
-		joined, err := store.MergeProgress(log, ours.Logs[log], p)
+		joined, err := store.MergeLogProgress(log, ours.Logs[log], p)
 		switch {
 		case err != nil:
 			return nil, err

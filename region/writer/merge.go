@@ -118,16 +118,16 @@ func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*st
 // applyEntries applies the batch's entries in memory to rows, which must already be loaded. It returns the in-memory
 // transaction and the changes to write to the database.
 func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store.Commit) {
-	moved := maps.Clone(a.progress)
+	pendingProgress := maps.Clone(a.progress)
 	tx := state.NewTx(w.cfg.Region, rows)
 	tx.Pins = w.session.PinnedPrefixes()
 	for _, e := range a.toApply {
 		tx.ApplyEntry(e)
-		p := w.progressOfLog(e.Origin, moved)
+		p := w.progressOfLog(e.Origin, pendingProgress)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
-		moved[e.Origin] = p
+		pendingProgress[e.Origin] = p
 	}
-	return tx, &store.Commit{ReceivedEntries: a.toStore, Positions: moved, Rows: rows, LedgerDelta: &tx.Ledger}
+	return tx, &store.Commit{ReceivedEntries: a.toStore, Positions: pendingProgress, Rows: rows, LedgerDelta: &tx.Ledger}
 }
 
 // recordMergeSuccess logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.

@@ -57,12 +57,12 @@ func (w *Writer) finishDeliveries(a mergeBatch, err error) {
 
 // checkDelivery returns the received entries that are not stored yet, and records the log's new end in pendingProgress.
 // It fails unless the entries continue the stored log without a gap (I5).
-func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]region.LogProgress) ([]*region.Entry, error) {
+func (w *Writer) checkDelivery(entries []*region.Entry, pendingProgress map[crdt.Origin]region.LogProgress) ([]*region.Entry, error) {
 	log := entries[0].Origin
 	if log == w.session.Head().Origin {
 		return nil, fmt.Errorf("deliver %s %d: that is this region's own log", log, entries[0].Seq)
 	}
-	p := w.progressOfLog(log, moved)
+	p := w.progressOfLog(log, pendingProgress)
 	fresh, err := w.dropDuplicates(entries, p)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (w *Writer) checkDelivery(entries []*region.Entry, moved map[crdt.Origin]re
 	for _, e := range fresh {
 		p.Stored, p.Checksum = e.Seq, e.Checksum
 		w.queueUnappliedEntry(e, p)
-		moved[log] = p
+		pendingProgress[log] = p
 	}
 	return fresh, nil
 }
@@ -102,8 +102,8 @@ func forkError(e *region.Entry, p region.LogProgress) error {
 }
 
 // progressOfLog returns how far log is stored and applied, including the uncommitted pendingProgress.
-func (w *Writer) progressOfLog(log crdt.Origin, moved map[crdt.Origin]region.LogProgress) region.LogProgress {
-	if p, ok := moved[log]; ok {
+func (w *Writer) progressOfLog(log crdt.Origin, pendingProgress map[crdt.Origin]region.LogProgress) region.LogProgress {
+	if p, ok := pendingProgress[log]; ok {
 		return p
 	}
 	return w.session.Positions()[log]

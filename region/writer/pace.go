@@ -13,8 +13,8 @@ func estimateCPUTime(start, end time.Time, events int) time.Duration {
 
 // nextGroupCommitAt returns the earliest start of the next group commit. The writer pauses for the CPU time of the last
 // commit, so that commits become fewer and larger under load.
-func nextGroupCommitAt(start, end time.Time, pace time.Duration, writes int) time.Time {
-	return start.Add(max(pace, end.Sub(start)+estimateCPUTime(start, end, writes)))
+func nextGroupCommitAt(start, end time.Time, minInterval time.Duration, writes int) time.Time {
+	return start.Add(max(minInterval, end.Sub(start)+estimateCPUTime(start, end, writes)))
 }
 
 // nextMergeAt returns the earliest start of the next merge of peers' entries. Client writes are more urgent, so the
@@ -22,11 +22,11 @@ func nextGroupCommitAt(start, end time.Time, pace time.Duration, writes int) tim
 //
 // If hitSizeLimit is true, the region is catching up, and pauses only for waiting writes. Merges then get two thirds of
 // the time, which is the peers' share of the writes among three regions.
-func nextMergeAt(start, end time.Time, pace time.Duration, events int, full, writeWaits bool) time.Time {
+func nextMergeAt(start, end time.Time, minInterval time.Duration, events int, hitSizeLimit, writeWaits bool) time.Time {
 	took, busy := end.Sub(start), estimateCPUTime(start, end, events)
 	switch {
-	case !full:
-		return start.Add(max(pace, took+min(2*busy, busy+pace)))
+	case !hitSizeLimit:
+		return start.Add(max(minInterval, took+min(2*busy, busy+minInterval)))
 	case writeWaits:
 		return end.Add(took / 2)
 	default:

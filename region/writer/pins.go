@@ -29,9 +29,9 @@ func (w *Writer) checkKeyPinning(pins region.Pins, write *region.Write) error {
 	case home != "" && home != w.cfg.Region:
 		return &region.PinnedError{Prefix: prefix, Home: home}
 	case home != "" && !pinned:
-		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.pinDelayReason, w.pinFailures[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
+		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.whyPinningPostponed, w.pinFailures[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
 	case pinned && write.AwaitsReplication:
-		return region.ErrPinnedPeerAck
+		return region.ErrPeerAckOnPinnedKey
 	}
 	return nil
 }
@@ -58,7 +58,7 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	t := &task{do: func(ctx context.Context) error { return w.pinPrefixes(ctx, some) }, done: make(chan error, 1)}
 	err := w.runTask(ctx, t)
 	if failure := <-t.done; failure != nil {
-		w.pendingPins, w.pinDelayReason = nil, failure.Error()
+		w.pendingPins, w.whyPinningPostponed = nil, failure.Error()
 	} else if len(w.pendingPins) > 0 {
 		w.nextPinAttemptAt = time.Now().Add(min(2*time.Since(begun), time.Second))
 	}
@@ -93,9 +93,9 @@ func (w *Writer) savePins(ctx context.Context) error {
 	return err
 }
 
-// prefixAssignedHere reports whether topology.yaml pins the key prefix to this region, and no earlier pin confines it to
+// prefixAssignedToThisRegion reports whether topology.yaml pins the key prefix to this region, and no earlier pin confines it to
 // another region.
-func (w *Writer) prefixAssignedHere(view position.View, prefix string) bool {
+func (w *Writer) prefixAssignedToThisRegion(view position.View, prefix string) bool {
 	_, home := view.Pins().Find(prefix)
 	return home == w.cfg.Region && view.World().Pins[prefix] == home
 }
@@ -105,18 +105,18 @@ func (w *Writer) prefixAssignedHere(view position.View, prefix string) bool {
 func (w *Writer) prefixesToPin() (wanted []string) {
 	view := w.tracker.View()
 	for prefix := range view.World().Pins {
-		if _, pinned := w.session.PinnedPrefixes().Find(prefix); pinned == "" && w.prefixAssignedHere(view, prefix) {
+		if _, pinned := w.session.PinnedPrefixes().Find(prefix); pinned == "" && w.prefixAssignedToThisRegion(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
 	if len(wanted) == 0 {
 		return nil
 	}
-	why := view.WhyCannotPinYet()
-	if why != "" && w.pinDelayReason != why {
+	why := view.WhyCannotPinPrefixesYet()
+	if why != "" && w.whyPinningPostponed != why {
 		w.cfg.Logger.Warn("keys cannot be pinned to this region yet", "prefixes", len(wanted), "why", why)
 	}
-	if w.pinDelayReason = why; why != "" {
+	if w.whyPinningPostponed = why; why != "" {
 		return nil
 	}
 	return wanted
@@ -126,8 +126,8 @@ func (w *Writer) prefixesToPin() (wanted []string) {
 // topology.yaml assigns them here, because the file may have changed.
 func (w *Writer) pinPrefixes(ctx context.Context, prefixes []string) error {
 	view := w.tracker.View()
-	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.prefixAssignedHere(view, prefix) })
-	if len(prefixes) == 0 || view.WhyCannotPinYet() != "" {
+	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.prefixAssignedToThisRegion(view, prefix) })
+	if len(prefixes) == 0 || view.WhyCannotPinPrefixesYet() != "" {
 		return nil
 	}
 	shared, err := w.session.PinPrefixesToRegion(ctx, prefixes)

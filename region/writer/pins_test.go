@@ -69,7 +69,7 @@ func TestPins_NoPeerStoresARecord(t *testing.T) {
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "unpinned"})
 	w := incr("a")
 	w.AwaitsReplication = true
-	if _, err := r.writer.Do(t.Context(), w); !errors.Is(err, region.ErrPinnedPeerAck) {
+	if _, err := r.writer.Do(t.Context(), w); !errors.Is(err, region.ErrPeerAckOnPinnedKey) {
 		t.Errorf("got %v", err)
 	}
 }

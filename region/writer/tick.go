@@ -39,7 +39,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeMembership(ctx); err != nil {
 		return err
 	}
-	if err := w.storeUnsyncedLogStability(ctx); err != nil {
+	if err := w.saveStablePositionsOfUnsyncedLogs(ctx); err != nil {
 		return err
 	}
 	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
@@ -82,7 +82,7 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 // saveStablePositionsOfUnsyncedLogs saves the causally stable positions of the logs that regions wrote before catching
 // up with their peers. Records can be deleted lazily only once those logs are stable. Saving the positions allows that
 // right after a restart, before all regions have reported.
-func (w *Writer) storeUnsyncedLogStability(ctx context.Context) error {
+func (w *Writer) saveStablePositionsOfUnsyncedLogs(ctx context.Context) error {
 	stored := w.session.UnsyncedLogsStableUpTo()
 	stable := w.tracker.View().StableVector().Clone()
 	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unsynced() })

@@ -118,14 +118,14 @@ func (w *Writer) dependencies(e *region.Entry) crdt.Vector {
 
 // dependenciesApplied reports whether all of requiredDeps are applied or permanently lost. learnedAt is when this
 // region learned of them.
-func (w *Writer) dependenciesApplied(needs, applied crdt.Vector, since time.Time) bool {
+func (w *Writer) dependenciesApplied(requiredDeps, applied crdt.Vector, learnedAt time.Time) bool {
 	var lost region.Position
-	for log, seq := range needs {
+	for log, seq := range requiredDeps {
 		have := applied[log]
 		if have >= seq {
 			continue
 		}
-		if have < w.tracker.View().LastRecoverableSeq(log, seq, since) {
+		if have < w.tracker.View().LastRecoverableSeq(log, seq, learnedAt) {
 			return false
 		}
 		lost = region.Position{Origin: log, Seq: seq}
@@ -164,10 +164,10 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 }
 
 // firstMissingDep returns the first position in requiredDeps that is not applied yet, and whether there is one.
-func firstMissingDep(needs, applied crdt.Vector) (region.Position, bool) {
-	for _, origin := range needs.Origins() {
-		if applied[origin] < needs[origin] {
-			return region.Position{Origin: origin, Seq: needs[origin]}, true
+func firstMissingDep(requiredDeps, applied crdt.Vector) (region.Position, bool) {
+	for _, origin := range requiredDeps.Origins() {
+		if applied[origin] < requiredDeps[origin] {
+			return region.Position{Origin: origin, Seq: requiredDeps[origin]}, true
 		}
 	}
 	return region.Position{}, false

@@ -35,10 +35,10 @@ type Writer struct {
 	groupCommitCount atomic.Uint64             // the number of group commits started so far
 	tracedEntries    trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
 
-	mu               sync.Mutex
-	acceptsWrites    bool          // whether writes are accepted
-	deliveriesOpen   chan struct{} // a channel that is closed while the writer accepts entries from peers
-	reportedRollback reportedRollback
+	mu                        sync.Mutex
+	acceptsWrites             bool          // whether writes are accepted
+	acceptingDeliveriesSignal chan struct{} // a channel that is closed while the writer accepts entries from peers
+	reportedRollback          reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
 	session               Session
@@ -56,13 +56,13 @@ type Writer struct {
 	lastMergeHitLimit     bool              // whether the last merge reached its limit of events
 	mergePauseReason      string            // why merging is paused; kept so that it is logged only once
 	lastLostDependency    region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
-	pinDelayReason        string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
+	whyPinningPostponed   string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
 	pinFailures           map[string]string // for each key prefix, why the last attempt to pin it to this region failed
 	pendingPins           []string          // key prefixes that are yet to be pinned to this region
 	savedPins             region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
 	inDoubtGroup          *commitGroup      // the group whose commit has an unknown outcome, or nil
 	disk                  diskState
-	collectedTexts        state.PurgedTextDeletions
+	purgedTextDeletions   state.PurgedTextDeletions
 	activeErasures        region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
 	nextGroupCommitAt     time.Time           // earliest start of the next group commit of client writes
 	nextMergeAt           time.Time           // earliest start of the next merge
@@ -77,12 +77,12 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	cfg = cfg.withDefaults()
 	return &Writer{
 		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
-		requests:         make(chan *writeRequest, cfg.MaxQueuedRequests),
-		deliveries:       make(chan *delivery, 16),
-		snapshotInstalls: make(chan *installRequest),
-		tasks:            make(chan *task),
-		committedEntries: make(chan region.EncodedEntry, 256),
-		deliveriesOpen:   make(chan struct{}),
+		requests:                  make(chan *writeRequest, cfg.MaxQueuedRequests),
+		deliveries:                make(chan *delivery, 16),
+		snapshotInstalls:          make(chan *installRequest),
+		tasks:                     make(chan *task),
+		committedEntries:          make(chan region.EncodedEntry, 256),
+		acceptingDeliveriesSignal: make(chan struct{}),
 	}
 }
 
@@ -126,7 +126,7 @@ func (w *Writer) Run(ctx context.Context) error {
 }
 
 // runSession opens a database session, and processes writes until the session fails or ctx is cancelled.
-func (w *Writer) runSession(ctx context.Context, again bool) error {
+func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	session, err := w.store.Acquire(ctx, w.cfg.LockTimeout)
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (w *Writer) runSession(ctx context.Context, again bool) error {
 	if err := w.enterRecoveryState(ctx, w.ownLogRecovery, actions); err != nil {
 		return err
 	}
-	if again {
+	if isReconnect {
 		w.cfg.Logger.Info("the database is open again", region.EntryAttr(session.Head().Origin, session.Head().Seq))
 	}
 	w.setAcceptsWrites(true)
@@ -184,7 +184,7 @@ func (w *Writer) reloadFromDatabase(ctx context.Context) error {
 	w.cfg.OnCommit(nil)
 	w.refreshAppliedVector()
 	if w.session.Head().MaxAppliedFormat >= format.Deletion {
-		w.collectedTexts = state.PurgedTextDeletions{EarlierDeletions: w.applied}
+		w.purgedTextDeletions = state.PurgedTextDeletions{EarlierDeletions: w.applied}
 	}
 	if w.entryDepsByRegion == nil {
 		w.loadEntryDeps(ctx)

@@ -96,7 +96,7 @@ func playCommand() *cli.Command {
 			&cli.BoolFlag{Name: "dry-run", Usage: "only validate the file and print its timeline"},
 			&cli.FloatFlag{Name: "speed", Usage: "`TIMES` as fast as written", Value: 1},
 		},
-		Action: withWorld(1, "name one file, such as chaos/scenarios/lost-region.txt", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: actionWithWorld(1, "name one file, such as chaos/scenarios/lost-region.txt", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			scenario, err := script.Load(c.Args().First(), w)
 			if err != nil {
 				return err
@@ -114,7 +114,7 @@ func statusCommand() *cli.Command {
 	return &cli.Command{
 		Name: "status", Usage: "show regions and links", UsageText: "chaos status",
 		Flags: []cli.Flag{program.JSONFlag()},
-		Action: withWorld(0, "status takes no words: it shows every region and link", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: actionWithWorld(0, "status takes no words: it shows every region and link", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			found := w.Status(ctx)
 			return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprint(out, found) })
 		}),
@@ -125,7 +125,7 @@ func createLinksCommand() *cli.Command {
 	return &cli.Command{
 		Name: "lay", Usage: "create missing links in toxiproxy, with their latency", UsageText: "chaos lay",
 		Flags: []cli.Flag{&cli.BoolFlag{Name: "keep", Usage: "repeat it until stopped, as a restarted toxiproxy has no links"}},
-		Action: withWorld(0, "lay takes no words: it makes every link of topology.yaml", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
+		Action: actionWithWorld(0, "lay takes no words: it makes every link of topology.yaml", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			if c.Bool("keep") {
 				return w.Network.MaintainLinks(ctx, c.Root().Writer)
 			}
@@ -138,9 +138,9 @@ func createLinksCommand() *cli.Command {
 	}
 }
 
-// withWorld returns a CLI action that opens the running stack and calls do. If the number of arguments is not argCount,
+// actionWithWorld returns a CLI action that opens the running stack and calls do. If the number of arguments is not argCount,
 // the action fails with the given usage message.
-func withWorld(argCount int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
+func actionWithWorld(argCount int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
 		if c.NArg() != argCount {
 			return &chaos.UsageError{Text: usage}

@@ -55,7 +55,7 @@ func checkCommand() *cli.Command {
 		ArgsUsage:   "[RUN…]",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "wait", Value: 15 * time.Second, Usage: "how long to wait for the regions to converge to the expected state"},
-			&cli.DurationFlag{Name: "skew", Value: audit.UsualClockSkew, Usage: "largest clock error to tolerate when checking expiries"},
+			&cli.DurationFlag{Name: "skew", Value: audit.DefaultMaxClockSkew, Usage: "largest clock error to tolerate when checking expiries"},
 			&cli.IntFlag{Name: "concurrency", Value: 16, Usage: "keys read at once"},
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to read from instead of the regions; repeatable"},
 			caFlag(),

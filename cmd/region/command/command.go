@@ -67,25 +67,25 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
 		return err
 	}
-	if err := program.CheckReachable(ctx, topo, here.HTTP, here.NATS); err != nil {
+	if err := program.CheckNotResolvedToLoopback(ctx, topo, here.HTTP, here.NATS); err != nil {
 		return err
 	}
-	data := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
+	dataDir := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
 	cfg := node.Config{
-		Region: self.Name, Topology: topo, TopologyReloads: reloads, StoreDir: filepath.Join(data, "stream"),
+		Region: self.Name, Topology: topo, TopologyReloads: reloads, StoreDir: filepath.Join(dataDir, "stream"),
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), Logger: log,
 	}
-	if err := checkPlaintextExposure(ctx, cfg, data); err != nil {
+	if err := checkPlaintextExposure(ctx, cfg, dataDir); err != nil {
 		return err
 	}
 	n, err := node.New(ctx, cfg)
 	if err != nil {
 		return err
 	}
-	if err := writeTLSMarker(topo, data); err != nil {
+	if err := writeTLSMarker(topo, dataDir); err != nil {
 		n.Close()
 		return err
 	}

@@ -22,44 +22,44 @@ import (
 //
 // An existing deployment without TLS only gets a warning, so that it can keep running and add regions (I16). "insecure:
 // true" in topology.yaml disables the check.
-func checkPlaintextExposure(ctx context.Context, cfg node.Config, data string) error {
+func checkPlaintextExposure(ctx context.Context, cfg node.Config, dataDir string) error {
 	exposed := cfg.Topology.FirstUnprotectedAddress()
 	if exposed == "" {
 		return nil
 	}
-	if _, err := os.Stat(filepath.Join(data, tlsMarkerFile)); err == nil {
-		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.InsecureExposureAdvice)
+	if _, err := os.Stat(filepath.Join(dataDir, tlsMarkerFile)); err == nil {
+		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.EnableTLSAdvice)
 	}
-	if founded, err := anyRegionHasRun(ctx, cfg); err != nil {
+	if founded, err := isExistingDeployment(ctx, cfg); err != nil {
 		return err
 	} else if !founded {
-		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.InsecureExposureAdvice)
+		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.EnableTLSAdvice)
 	}
-	program.WarnIfExposed(cfg.Logger, cfg.Topology)
+	program.WarnIfExposedWithoutTLS(cfg.Logger, cfg.Topology)
 	return nil
 }
 
 // tlsMarkerFile, in a region's data directory, records that the region has run with TLS required.
 const tlsMarkerFile = "secure"
 
-func writeTLSMarker(world *topology.Topology, data string) error {
+func writeTLSMarker(world *topology.Topology, dataDir string) error {
 	if world.TrustPath == "" || world.Insecure {
 		return nil
 	}
-	if err := os.MkdirAll(data, 0o700); err != nil {
+	if err := os.MkdirAll(dataDir, 0o700); err != nil {
 		return err
 	}
-	return os.WriteFile(filepath.Join(data, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
+	return os.WriteFile(filepath.Join(dataDir, tlsMarkerFile), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
 // isExistingDeployment reports whether this region or any peer has run before. It looks for a stream directory, then
 // for a responding peer, then for an initialized database. It may block until the database is up.
-func anyRegionHasRun(ctx context.Context, cfg node.Config) (bool, error) {
+func isExistingDeployment(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil
 	}
 	for waits := false; ; waits = true {
-		if open, err := hasInsecurePeer(ctx, cfg); open || err != nil {
+		if open, err := anyPeerServesWithoutCredentials(ctx, cfg); open || err != nil {
 			return open, err
 		}
 		used, err := store.IsInitialized(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region})
@@ -67,7 +67,7 @@ func anyRegionHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 			return used, nil
 		}
 		if !waits {
-			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.InsecureExposureAdvice, "err", err)
+			cfg.Logger.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.EnableTLSAdvice, "err", err)
 			program.NotifySystemd(cfg.Logger) // report readiness now, because the wait for the database may outlast systemd's start timeout
 		}
 		if !poll.Sleep(ctx, time.Second) {
@@ -76,12 +76,12 @@ func anyRegionHasRun(ctx context.Context, cfg node.Config) (bool, error) {
 	}
 }
 
-// hasInsecurePeer reports whether a peer responds to a request without credentials. It returns an error if a peer
+// anyPeerServesWithoutCredentials reports whether a peer responds to a request without credentials. It returns an error if a peer
 // demands them.
-func hasInsecurePeer(ctx context.Context, cfg node.Config) (bool, error) {
+func anyPeerServesWithoutCredentials(ctx context.Context, cfg node.Config) (bool, error) {
 	for _, peer := range cfg.Topology.Peers(cfg.Region) {
 		asking, cancel := context.WithTimeout(ctx, probe.Timeout)
-		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.DirectClient(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
+		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.NewClientWithoutProxy(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
 		cancel()
 		switch {
 		case err != nil:

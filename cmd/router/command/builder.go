@@ -79,7 +79,7 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 	if err != nil {
 		return nil, err
 	}
-	program.WarnIfExposed(p.log, top)
+	program.WarnIfExposedWithoutTLS(p.log, top)
 	p.everRequiredCredentials = p.everRequiredCredentials || own.TLSRequired()
 	shown := console.Config{
 		Title: "router " + p.region.Name, Region: p.region.Name, FetchProxyLinks: linkStatusFetcher(top), ListenAddr: p.listenAddress, Trust: own,

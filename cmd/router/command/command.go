@@ -101,9 +101,9 @@ func listen(region topology.Region, file string) (net.Listener, error) {
 }
 
 // runConcurrently runs the tasks concurrently and waits for them. The first error cancels the others, and is returned.
-func runConcurrently(ctx context.Context, actors ...func(context.Context) error) error {
+func runConcurrently(ctx context.Context, tasks ...func(context.Context) error) error {
 	g, running := errgroup.WithContext(ctx)
-	for _, actor := range actors {
+	for _, actor := range tasks {
 		g.Go(func() error { return actor(running) })
 	}
 	return g.Wait()

@@ -133,7 +133,7 @@ func TestNote_IsEditedAsPeopleDo(t *testing.T) {
 	us := s.Topology().Regions[0]
 	write := func(at int, insert string) {
 		t.Helper()
-		if _, err := request.Do(t.Context(), request.DirectClient(), "http://"+us.HTTP, request.Splice("console:note", request.Edit{At: at, Insert: insert})); err != nil {
+		if _, err := request.Do(t.Context(), request.NewClientWithoutProxy(), "http://"+us.HTTP, request.Splice("console:note", request.Edit{At: at, Insert: insert})); err != nil {
 			t.Fatal(err)
 		}
 	}

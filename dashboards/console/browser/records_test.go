@@ -84,7 +84,7 @@ func TestRecords_AreEditedAndRestored(t *testing.T) {
 	p.allHave("is pinned to eu")
 	p.restores()
 
-	if _, err := request.Do(t.Context(), request.DirectClient(), router, request.Erase([]string{"person/4/"}, nil)); err != nil {
+	if _, err := request.Do(t.Context(), request.NewClientWithoutProxy(), router, request.Erase([]string{"person/4/"}, nil)); err != nil {
 		t.Fatal(err)
 	}
 	p.scrollTo("#members")

@@ -17,8 +17,8 @@ type CPUMeter struct {
 }
 
 // NewCPUMeter starts the timed part of a benchmark. If postgresPID is not 0, that process is measured too.
-func NewCPUMeter(b *testing.B, backend int) *CPUMeter {
-	m := &CPUMeter{b: b, postgresPID: backend}
+func NewCPUMeter(b *testing.B, postgresPID int) *CPUMeter {
+	m := &CPUMeter{b: b, postgresPID: postgresPID}
 	b.ResetTimer()
 	m.addCPUTime(-1)
 	return m

@@ -33,7 +33,7 @@ func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error 
 		if !all {
 			peers = min(peers, 1)
 		}
-		return peers == 0 || r.numStoringPeers >= peers && v[r.self] <= r.seqStoredByPeers
+		return peers == 0 || r.numPeersStoringLog >= peers && v[r.self] <= r.seqStoredByPeers
 	})
 }
 
@@ -45,8 +45,8 @@ func (r *Region) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, 
 // WaitAppliedBy returns at once, because the fake region does not track what peers have applied.
 func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { return nil }
 
-// CanSettle returns true: the fake region can always commit or abort a batch's reservations.
-func (*Region) CanSettle() bool { return true }
+// CanResolveReservations returns true: the fake region can always commit or abort a batch's reservations.
+func (*Region) CanResolveReservations() bool { return true }
 
 // FullyRemoved returns false: the fake region's peers are never removed.
 func (*Region) FullyRemoved(string) bool { return false }
@@ -69,9 +69,9 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 	})
 }
 
-// PeersWithout returns the peers that lack a feature: the region "ap" if Faults.PeerRunsOlderBuild is set, and none
+// PeersWithoutFeature returns the peers that lack a feature: the region "ap" if Faults.PeerRunsOlderBuild is set, and none
 // otherwise.
-func (r *Region) PeersWithout(region.FeatureCheck) []string {
+func (r *Region) PeersWithoutFeature(region.FeatureCheck) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.faults.PeerRunsOlderBuild {
@@ -89,21 +89,21 @@ func (r *Region) Isolated() bool { return false }
 // TopologyMismatch returns "": the fake region always agrees with its peers about the topology.
 func (r *Region) TopologyMismatch() string { return "" }
 
-// NumRegistered returns Faults.NumRegisteredPeers.
-func (r *Region) NumRegistered() int {
+// NumRegisteredPeers returns Faults.NumRegisteredPeers.
+func (r *Region) NumRegisteredPeers() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.faults.NumRegisteredPeers
 }
 
 // RoutesTo returns the named region itself if it is reachable, followed by Faults.RelayRegions.
-func (r *Region) RoutesTo(name string) (ways []string) {
+func (r *Region) RoutesTo(name string) (routes []string) {
 	if r.Reachable(name) {
-		ways = []string{name}
+		routes = []string{name}
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append(ways, r.faults.RelayRegions...)
+	return append(routes, r.faults.RelayRegions...)
 }
 
 // Reachable reports whether name is absent from Faults.UnreachablePeers.

@@ -97,8 +97,8 @@ func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bo
 }
 
 // Count returns an error: the fake region cannot count a person's records.
-func (*Region) Count(context.Context, region.Subject) (region.MatchCounts, error) {
-	return region.MatchCounts{}, region.ErrUnavailable
+func (*Region) Count(context.Context, region.Subject) (region.ErasureMatchCounts, error) {
+	return region.ErasureMatchCounts{}, region.ErrUnavailable
 }
 
 // Log returns fake entries of r's own log, whose payload is their sequence number.
@@ -135,11 +135,11 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 }
 
 // UnnormalizedHandleNames returns the stored handles that are other spellings of normalizedName.
-func (r *Region) UnnormalizedHandleNames(folded string) (names []string) {
+func (r *Region) UnnormalizedHandleNames(normalizedName string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id := range r.rows {
-		if name := id.Key; id.Class == region.Handle && name != folded && region.NormalizeHandleName(name) == folded {
+		if name := id.Key; id.Class == region.Handle && name != normalizedName && region.NormalizeHandleName(name) == normalizedName {
 			names = append(names, name)
 		}
 	}

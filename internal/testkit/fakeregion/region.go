@@ -25,8 +25,8 @@ type Region struct {
 	activeErasures     region.ErasureIndex // the data that erasure requests cover; the fake region never finishes an erasure
 	vector             crdt.Vector
 	numEvents          uint64 // the number of events in this region's log
-	seqStoredByPeers   uint64 // the sequence number up to which numStoringPeers peers have stored this region's log
-	numStoringPeers    int
+	seqStoredByPeers   uint64 // the sequence number up to which numPeersStoringLog peers have stored this region's log
+	numPeersStoringLog int
 	faults             Faults
 	numWaitCalls       int // the number of calls that have begun to wait for a version vector
 }
@@ -69,7 +69,7 @@ func (r *Region) MarkApplied(v crdt.Vector) {
 func (r *Region) MarkStoredByPeers(seq uint64, peers int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.seqStoredByPeers, r.numStoringPeers = seq, peers
+	r.seqStoredByPeers, r.numPeersStoringLog = seq, peers
 }
 
 // Do commits one write in a log entry of its own.

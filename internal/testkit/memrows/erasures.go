@@ -54,19 +54,19 @@ func (r Rows) RowsOfClass(class region.Class) (rows []state.Row) {
 func IsReleasedHandle(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
 // InAnyKeyRange reports whether key lies in one of ranges.
-func InAnySpan(spans []region.KeyRange, text string) bool {
-	return slices.ContainsFunc(spans, func(s region.KeyRange) bool { return s.From <= text && text < s.Below })
+func InAnyKeyRange(ranges []region.KeyRange, key string) bool {
+	return slices.ContainsFunc(ranges, func(s region.KeyRange) bool { return s.From <= key && key < s.Below })
 }
 
-// RecordsInSpans returns, in order, the records of a data class that lie in the given key ranges and still have a row,
+// RecordsInKeyRanges returns, in order, the records of a data class that lie in the given key ranges and still have a row,
 // even if only a tombstone.
-func (r Rows) RecordsInSpans(class region.Class, spans region.ErasureRanges) (found []region.ErasureMatch) {
+func (r Rows) RecordsInKeyRanges(class region.Class, spans region.ErasureRanges) (found []region.ErasureMatch) {
 	for _, row := range r.RowsOfClass(class) {
 		claimant := region.ParseHandleState(row.Register).Claimant
 		switch {
-		case class == region.Handle && (InAnySpan(spans.HandleNames, row.Key) || InAnySpan(spans.Claimants, claimant)):
+		case class == region.Handle && (InAnyKeyRange(spans.HandleNames, row.Key) || InAnyKeyRange(spans.Claimants, claimant)):
 			found = append(found, region.ErasureMatch{Key: row.Key, Claimant: claimant, NeedsDeletion: !IsReleasedHandle(row)})
-		case class != region.Handle && InAnySpan(spans.Keys, row.Key):
+		case class != region.Handle && InAnyKeyRange(spans.Keys, row.Key):
 			found = append(found, region.ErasureMatch{Key: row.Key, NeedsDeletion: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
 		}
 	}

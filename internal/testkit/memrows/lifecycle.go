@@ -85,9 +85,9 @@ func (r Rows) MemberNames(ref region.Ref) (names []string) {
 }
 
 // FirstMembers returns the first tags, fields or text runs of each record, up to the record's limit.
-func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
+func (r Rows) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
-	for ref, n := range most {
+	for ref, n := range limits {
 		all := r.MemberNames(ref)
 		names[ref] = all[:min(len(all), n)]
 	}
@@ -114,7 +114,7 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 // loadLifecycles loads the tombstones and expiries of the records in a transaction's read set. It also looks up the
 // tags and fields that operations on whole records need.
 func (r Rows) loadLifecycles(rows *state.Rows) {
-	_ = rows.ResolveMembers(r) // listing in-memory rows cannot fail
+	_ = rows.AddRequestedMembersToReadSet(r) // listing in-memory rows cannot fail
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.MemberNames(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if inMemberRange(swept, name) && rows.Sweep.Class != region.Text {

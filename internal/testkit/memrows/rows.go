@@ -109,21 +109,21 @@ func (r Rows) where(match func(RowID) bool) (rows []state.Row) {
 
 // FormatForComparison formats the rows that must be equal in regions with the same version vector (I7). It omits
 // tombstones. An extra line shows that a prefs object exists, even if it has no fields.
-func (r Rows) FormatForComparison() (shown []string) {
+func (r Rows) FormatForComparison() (lines []string) {
 	rows := r.Sorted()
 	purgesReleases := len(rows) > 0 && rows[len(rows)-1].Class.MinFormat() >= format.Erasure
 	for _, row := range rows {
 		if purgesReleases && IsReleasedHandle(row) {
 			continue
 		}
-		if object := "prefs " + row.Key; row.Class == region.Prefs && row.LifecycleRowName == "" && !slices.Contains(shown, object) {
-			shown = append(shown, object)
+		if object := "prefs " + row.Key; row.Class == region.Prefs && row.LifecycleRowName == "" && !slices.Contains(lines, object) {
+			lines = append(lines, object)
 		}
 		if !isTombstone(row) {
-			shown = append(shown, Format(row))
+			lines = append(lines, Format(row))
 		}
 	}
-	return shown
+	return lines
 }
 
 func isTombstone(row state.Row) bool {

@@ -64,13 +64,13 @@ func (r Rows) Text(key string) string {
 
 // charsWithIDs returns the visible characters of a text, each with its ID. Regions are compared by character, because
 // they may split the same text into different runs (stored substrings) with different sort keys.
-func charsWithIDs(runs []text.Run) (named []string) {
+func charsWithIDs(runs []text.Run) (chars []string) {
 	for r := range text.New(runs).Runs() {
 		for i, char := range []rune(r.Text) {
 			if len(r.Removed) == 0 {
-				named = append(named, fmt.Sprintf("%c of %v %d", char, r.Origin, int(r.N)+i))
+				chars = append(chars, fmt.Sprintf("%c of %v %d", char, r.Origin, int(r.N)+i))
 			}
 		}
 	}
-	return named
+	return chars
 }

@@ -11,7 +11,7 @@ import (
 
 // StartClone starts a second instance of the named region from the copy that DumpDatabase made, and waits until it is
 // ready. Peers cannot connect to the clone. The clone can connect to them unless partitioned is true.
-func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
+func (w *World) StartClone(t testing.TB, name string, partitioned bool) *World {
 	t.Helper()
 	topo := *w.Topology
 	topo.Regions = slices.Clone(topo.Regions)
@@ -20,7 +20,7 @@ func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 			r.HTTP, r.NATS, r.NATSMonitor = porttest.Address(t), porttest.Address(t), porttest.Address(t)
 		}
 	}
-	if cut {
+	if partitioned {
 		topo.Links.Listeners = maps.Clone(topo.Links.Listeners)
 		for link := range topo.Links.Listeners {
 			topo.Links.Listeners[link] = porttest.Address(t)

@@ -38,15 +38,15 @@ func (w *World) URL(name, path string) string { return w.Topology.URLs()[name] +
 // Do sends one request to the named region, with header as name-value pairs. It fails the test if there is no response.
 func (w *World) Do(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
-	a, err := w.Try(t, name, method, path, body, header...)
+	a, err := w.TryRequest(t, name, method, path, body, header...)
 	if err != nil {
 		t.Fatalf("%s %s at %s: %v", method, path, name, err)
 	}
 	return a
 }
 
-// Try is like Do, but returns an error if there is no response. The end of the test does not cancel the request.
-func (w *World) Try(t testing.TB, name, method, path, body string, header ...string) (Response, error) {
+// TryRequest is like Do, but returns an error if there is no response. The end of the test does not cancel the request.
+func (w *World) TryRequest(t testing.TB, name, method, path, body string, header ...string) (Response, error) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(context.WithoutCancel(t.Context()), method, w.URL(name, path), strings.NewReader(body))
 	must(t, err)

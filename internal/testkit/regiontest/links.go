@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 )
 
-func (w *World) Cut(t testing.TB, a, b string, d links.Direction, m links.PartitionMode) {
+func (w *World) CutLink(t testing.TB, a, b string, d links.Direction, m links.PartitionMode) {
 	t.Helper()
 	must(t, w.Links.Partition(t.Context(), a, b, d, m))
 }

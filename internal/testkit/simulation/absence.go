@@ -44,17 +44,17 @@ func (g *scheduleGenerator) forceHandleFailover() {
 	home := owners[len(owners)-1]
 	handles := g.unusedHandles(home)
 	g.addStep("heal")
-	g.addStep("start %s", g.victim)
+	g.addStep("start %s", g.victimRegion)
 	g.pauseRandomly(3000)
 	g.addStep("partition %s", home)
 	g.now += 1900 * time.Millisecond
 	g.claimAndReadHandles(home, handles, 50)
 	if g.chanceInTen(7) {
-		g.addStep("destroy %s", g.victim)
+		g.addStep("destroy %s", g.victimRegion)
 		g.addStep("heal")
-		g.addStep("when %s votes partition %s", g.victim, g.victimsPeer)
-		g.addStep("start %s", g.victim)
-		g.claimAndReadHandles(g.victim, handles, 400)
+		g.addStep("when %s votes partition %s", g.victimRegion, g.victimsPeer)
+		g.addStep("start %s", g.victimRegion)
+		g.claimAndReadHandles(g.victimRegion, handles, 400)
 	}
 	g.addStep("heal")
 }
@@ -73,12 +73,12 @@ func (g *scheduleGenerator) unusedHandles(home string) (names []string) {
 
 // claimAndReadHandles schedules claims of the handles (unique names) in random regions, and reads of the same handles
 // in the given region.
-func (g *scheduleGenerator) claimAndReadHandles(at string, handles []string, pause int) {
+func (g *scheduleGenerator) claimAndReadHandles(at string, handles []string, maxPauseMillis int) {
 	for range 40 {
 		g.nextID++
 		handle := g.pick(handles...)
 		g.addStep("ask k%d %s claim %s u%d", g.nextID, g.pick(g.regions...), handle, g.nextID)
 		g.addStep("ask l%d %s read handle %s", g.nextID, at, handle)
-		g.pauseRandomly(pause)
+		g.pauseRandomly(maxPauseMillis)
 	}
 }

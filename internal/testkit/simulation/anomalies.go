@@ -15,23 +15,23 @@ import (
 
 // permittedAnomalies records the injected faults that suspend a guarantee, so that the checks can allow for them.
 type permittedAnomalies struct {
-	lostLogs                 map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
-	entryChecksums           map[region.Position]region.Checksum
-	commitTimes              map[region.Position]time.Time
-	seqReuses                map[crdt.Origin][]seqReuse
-	logEndsBeforeRestore     []region.Position // where each log ended before a backup brought back its lost entries
-	singleRegionLogHeads     crdt.Vector       // the last entry of each log that was written while the deployment had only one region
-	deletionPositions        map[region.Ref][]region.Position
-	recordsAllowedToDiverge  map[region.Ref]bool        // the records that were written after an undetected restore undid their deletion
-	keysWithFutureStamps     map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
-	observersOfDestroyedLogs map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
-	lastMachineRestore       time.Time                  // the time of the last restore of a whole machine
-	forceRemovedRegions      map[string]removalPeriod   // the regions that an operator has force-removed
-	skipHandleChecks         bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
-	stockMayBeFrozen         bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
-	startedWithStaleStream   bool                       // whether a region started with an outdated NATS stream, and so could not rule out a rollback
-	maxSkew                  time.Duration              // the largest injected clock skew
-	maxRTT                   time.Duration              // the longest injected round-trip time
+	lostLogs                     map[crdt.Origin]bool // logs whose database was lost; true if their last entries may be lost too
+	entryChecksums               map[region.Position]region.Checksum
+	commitTimes                  map[region.Position]time.Time
+	seqReuses                    map[crdt.Origin][]seqReuse
+	logEndsBeforeRestore         []region.Position // where each log ended before a backup brought back its lost entries
+	singleRegionLogHeads         crdt.Vector       // the last entry of each log that was written while the deployment had only one region
+	deletionPositions            map[region.Ref][]region.Position
+	recordsAllowedToDiverge      map[region.Ref]bool        // the records that were written after an undetected restore undid their deletion
+	keysWithFutureStamps         map[string]bool            // the keys, and key/member pairs, that were written while a clock was ahead
+	processesAwareOfDestroyedLog map[crdt.Origin][]*process // for each log whose disks were destroyed, the peer processes that knew of it at that time
+	lastMachineRestore           time.Time                  // the time of the last restore of a whole machine
+	forceRemovedRegions          map[string]removalPeriod   // the regions that an operator has force-removed
+	skipHandleChecks             bool                       // whether a fault, such as a restore during a partition, has suspended the guarantees for handles (unique names)
+	stockMayBeFrozen             bool                       // whether a fault other than disk loss permits stock to be frozen (withheld from sale)
+	startedWithStaleStream       bool                       // whether a region started with an outdated NATS stream, and so could not rule out a rollback
+	maxSkew                      time.Duration              // the largest injected clock skew
+	maxRTT                       time.Duration              // the longest injected round-trip time
 }
 
 // seqReuse records that a region reused sequence numbers of its log, after it had lost entries that no peer had
@@ -64,9 +64,9 @@ func (w *World) wasDeregistered(name string) bool {
 	return false
 }
 
-// justReregistered reports whether this region resumed retaining its log for peer within the last second. Log trimming
+// peerRecentlyReregistered reports whether this region resumed retaining its log for peer within the last second. Log trimming
 // that began earlier may still drop entries that the peer needs.
-func (d *database) justReregistered(peer string) bool {
+func (d *database) peerRecentlyReregistered(peer string) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return time.Since(d.reregisteredAt[peer]) < time.Second
@@ -74,7 +74,7 @@ func (d *database) justReregistered(peer string) bool {
 
 // relaxChecksIfRecoveryBlocked relaxes the checks if a recovering region may be unable to reach its peers. A restored
 // machine needs them to learn which handles it granted. A region that deleted its vote needs them to recover the vote.
-func (w *World) noteUnsafeRecovery() {
+func (w *World) relaxChecksIfRecoveryBlocked() {
 	recent := func(t time.Time) bool { return !t.IsZero() && time.Since(t) <= 15*time.Second }
 	w.skipHandleChecks = w.skipHandleChecks || recent(w.lastMachineRestore) && w.anyRegionUnreachable()
 	for _, m := range w.machines {
@@ -94,9 +94,9 @@ func (w *World) anyRegionUnreachable() bool {
 	return false
 }
 
-// anyRanWithoutPeers reports whether any region ever de-registered all of its peers. Such a region grants handles
+// anyRegionRanWithoutPeers reports whether any region ever de-registered all of its peers. Such a region grants handles
 // (unique names) without replicating the claims.
-func (w *World) anyRanWithoutPeers() bool {
+func (w *World) anyRegionRanWithoutPeers() bool {
 	for _, m := range w.machines {
 		m.database.mu.Lock()
 		alone := m.database.ranWithoutPeers
@@ -120,13 +120,13 @@ func (w *World) lacksQuorum(at string) bool {
 	if lost && known.HasLeaders() && known.TopologyGeneration < parseTopologyGeneration(w.latestTopologyArgs) { // the pending topology change cannot finish without the lost region
 		return true
 	}
-	return !runs(at) || known.HasLeaders() && !(known.IsChosen(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))
+	return !runs(at) || known.HasLeaders() && !(known.HasEnoughAcceptances(runs) && slices.ContainsFunc(latest.Members, func(name string) bool { return runs(name) && latest.CanLead(name) }))
 }
 
-// checkableHistory returns the clients' history without the effects of permitted anomalies.
-func (w *World) checkableHistory() *history.History {
+// historyWithoutPermittedAnomalies returns the clients' history without the effects of permitted anomalies.
+func (w *World) historyWithoutPermittedAnomalies() *history.History {
 	h := &history.History{Header: history.Header{StartedAt: w.startedAt}}
-	w.skipHandleChecks = w.skipHandleChecks || w.anyRanWithoutPeers()
+	w.skipHandleChecks = w.skipHandleChecks || w.anyRegionRanWithoutPeers()
 	if w.finalState.SkipHandleChecks = w.skipHandleChecks; w.skipHandleChecks {
 		for name, rows := range w.finalState.Ledgers {
 			w.finalState.Ledgers[name] = slices.DeleteFunc(rows, func(r region.LedgerRow) bool { return r.Class == region.Handle.String() })
@@ -183,12 +183,12 @@ func (w *World) dependsOnReusedSeq(r *history.Record) (is bool) {
 
 // trimClientVectors removes lost log entries from each client's version vector. Their sequence numbers may be reused.
 func (w *World) trimClientVectors() {
-	left, known := crdt.Vector{}, crdt.Vector{} // the entries applied by any region, and those applied by the current members
+	appliedAnywhere, appliedByMembers := crdt.Vector{}, crdt.Vector{} // the entries applied by any region, and those applied by the current members
 	for name, m := range w.machines {
 		if t := m.database.currentTables(); t != nil {
-			left.Join(t.appliedVector())
+			appliedAnywhere.Join(t.appliedVector())
 			if slices.Contains(w.regions(), name) {
-				known.Join(t.appliedVector())
+				appliedByMembers.Join(t.appliedVector())
 			}
 		}
 	}
@@ -196,12 +196,12 @@ func (w *World) trimClientVectors() {
 		clear(c.lastSeenTexts)
 		for log, seq := range c.seenVector {
 			if w.lostLogs[log] {
-				c.seenVector[log] = min(seq, left[log])
+				c.seenVector[log] = min(seq, appliedAnywhere[log])
 			}
 			if w.lostLogs[log] && len(w.forceRemovedRegions) > 0 && w.machines[log.Region].database.logHead().Origin == log && slices.Contains(w.regions(), log.Region) {
-				c.seenVector[log] = min(seq, known[log]) // no remaining peer knows the lost entries, so the region reuses their sequence numbers
+				c.seenVector[log] = min(seq, appliedByMembers[log]) // no remaining peer knows the lost entries, so the region reuses their sequence numbers
 			}
-			if _, given := w.forceRemovedRegions[log.Region]; (given || !w.isKnownToAnyMember(log.Region)) && known[log] == 0 {
+			if _, given := w.forceRemovedRegions[log.Region]; (given || !w.isKnownToAnyMember(log.Region)) && appliedByMembers[log] == 0 {
 				delete(c.seenVector, log) // no remaining region is required to know this log
 			}
 		}

@@ -12,7 +12,7 @@ import (
 // LongOutageSchedule returns a schedule in which one region is unreachable for a long time. Meanwhile the others must
 // keep collecting their local garbage. Once the region returns, all expired records must be deleted.
 func LongOutageSchedule(seed uint64) []Step {
-	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, recordClasses: workload.ClassNames(workload.MergeableClasses())}
+	g := &deletionScheduleGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, recordClasses: workload.ClassNames(workload.MergeableClasses())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
 	g.startRegions(pinsKeyword)
@@ -38,16 +38,16 @@ func LongOutageSchedule(seed uint64) []Step {
 }
 
 // startRegions starts all regions, with extraTopologyArgs appended to the arguments that describe their topology.
-func (g *deletionGenerator) startRegions(more ...string) {
+func (g *deletionScheduleGenerator) startRegions(extraTopologyArgs ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {
-		g.addStep("configure %s %s %s 6 %s %s", name, all, all, longPeerRetention, strings.Join(more, " "))
+		g.addStep("configure %s %s %s 6 %s %s", name, all, all, longPeerRetention, strings.Join(extraTopologyArgs, " "))
 	}
 	g.now += 4 * time.Second
 }
 
 // restartOrStallRegions may restart or stall the regions, or their databases, and waits until they serve again.
-func (g *deletionGenerator) restartOrStallRegions() {
+func (g *deletionScheduleGenerator) restartOrStallRegions() {
 	how := g.IntN(5)
 	for _, name := range g.regions {
 		switch how {
@@ -66,13 +66,13 @@ func (g *deletionGenerator) restartOrStallRegions() {
 
 // createGarbage creates deleted records, expired records and idempotency keys, both for replicated keys and for keys
 // pinned to one region.
-func (g *deletionGenerator) createGarbage() {
+func (g *deletionScheduleGenerator) createGarbage() {
 	at := g.randomRegion()
 	for _, g.recordKey = range []string{"m", pinnedKeyPrefix(at) + "m"} {
-		g.addManyRows(at)
+		g.growRecordsToManyRows(at)
 		g.deleteRecords(at)
 		g.recordKey += "e"
-		g.addManyRows(at)
+		g.growRecordsToManyRows(at)
 		for range 1 + g.IntN(3) {
 			g.writeRecords(at, fmt.Sprint("once until=", g.now+time.Second))
 			g.pauseRandomly(300, 1500)
@@ -84,7 +84,7 @@ func (g *deletionGenerator) createGarbage() {
 // SingleRegionSchedule returns a schedule for a world of one region, which accepts writes during an erasure and is restored
 // from backups.
 func SingleRegionSchedule(seed uint64) []Step {
-	g := &deletionGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, recordClasses: workload.ClassNames(workload.MergeableClasses())[:2]}
+	g := &deletionScheduleGenerator{scheduleGenerator: &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victimRegion: "us"}, recordClasses: workload.ClassNames(workload.MergeableClasses())[:2]}
 	g.startRegions()
 	g.recordKey = "m"
 	g.writePersonalData("person")

@@ -20,7 +20,7 @@ func BatchSchedule(seed uint64) []Step {
 		g.pauseRandomly(10, 500)
 	}
 	g.now += 3 * time.Second
-	g.addStep("copy %s", g.victim)
+	g.addStep("copy %s", g.victimRegion)
 	for range 1 + g.IntN(3) {
 		g.nextID++
 		g.batchGroup, g.usersWithAccounts = workload.RecordGroupKey(fmt.Sprint("b", g.nextID)), nil
@@ -32,8 +32,8 @@ func BatchSchedule(seed uint64) []Step {
 		case kind == 7:
 			g.partitionVotersInTwo()
 		default:
-			g.addRandomAction()
-			g.addRandomAction()
+			g.addFaultRepairOrTopologyChange()
+			g.addFaultRepairOrTopologyChange()
 		}
 		g.pauseWithTraffic()
 	}
@@ -42,7 +42,7 @@ func BatchSchedule(seed uint64) []Step {
 
 // addBatchRequests schedules up to 2n requests in random regions: atomic batches, and reads, claims and releases of the
 // records that those batches write.
-func (g *electionGenerator) addBatchRequests(n int) {
+func (g *electionScheduleGenerator) addBatchRequests(n int) {
 	for range 1 + g.IntN(2*n) {
 		at, name := g.pick(g.regions...), g.batchGroup.HandleKey("abcd"[g.IntN(4)])
 		g.nextID++
@@ -63,14 +63,14 @@ func (g *electionGenerator) addBatchRequests(n int) {
 }
 
 // randomBatch returns a random atomic batch in schedule syntax. If withHandles is true, it claims or releases handles.
-func (g *electionGenerator) randomBatch(names bool) string {
+func (g *electionScheduleGenerator) randomBatch(withHandles bool) string {
 	words := []string{"batch", string(g.batchGroup), fmt.Sprint("r", g.nextID)}
 	closes, opens := "", g.pick(workload.BatchUserNames()...)
-	if names && len(g.usersWithAccounts) > 0 && g.chanceInTen(6) {
+	if withHandles && len(g.usersWithAccounts) > 0 && g.chanceInTen(6) {
 		closes, g.usersWithAccounts = g.usersWithAccounts[0], g.usersWithAccounts[1:]
 		words = append(words, "closes="+closes)
 	}
-	if names && opens != closes && (closes == "" || g.chanceInTen(3)) {
+	if withHandles && opens != closes && (closes == "" || g.chanceInTen(3)) {
 		words, g.usersWithAccounts = append(words, "opens="+opens), append(g.usersWithAccounts, opens)
 	}
 	for _, option := range []string{"edits", "doomed", fmt.Sprintf("patience=%dms", 1+g.IntN(600))} {
@@ -83,7 +83,7 @@ func (g *electionGenerator) randomBatch(names bool) string {
 
 // addFaultDuringBatch injects a fault into the coordinator of a batch, or into the owner of one of its handles, at a
 // chosen step of the two-phase commit. Other clients compete for the handles meanwhile.
-func (g *electionGenerator) addFaultDuringBatch() {
+func (g *electionScheduleGenerator) addFaultDuringBatch() {
 	g.nextID++
 	deed := g.randomBatch(true)
 	user := g.pick(workload.BatchUserNames()...)
@@ -92,8 +92,8 @@ func (g *electionGenerator) addFaultDuringBatch() {
 	}
 	owner := parseTopologyArgs(g.topologyArgs).Handles.Owner(g.batchGroup.HandleKey(user[g.IntN(len(user))]))
 	at := g.pick(g.regions...)
-	if slices.Contains(g.regions, g.victim) && g.chanceInTen(6) {
-		at = g.victim
+	if slices.Contains(g.regions, g.victimRegion) && g.chanceInTen(6) {
+		at = g.victimRegion
 	}
 	when := g.pick(owner+" reserves", owner+" reserves", at+" committed of "+owner, at+" commits of "+at, at+" gives", at+" gives", at+" gives", at+" yields")
 	if strings.HasSuffix(when, "yields") {
@@ -101,7 +101,7 @@ func (g *electionGenerator) addFaultDuringBatch() {
 		deed += " doomed"
 	}
 	if g.chanceInTen(3) {
-		g.addStep("copy %s", g.victim)
+		g.addStep("copy %s", g.victimRegion)
 	}
 	g.addStep("when %s %s", when, g.severeFaultCommand(g.pick(at, at, owner)))
 	g.addStep("ask c%d %s %s", g.nextID, at, deed)
@@ -111,7 +111,7 @@ func (g *electionGenerator) addFaultDuringBatch() {
 
 // contendForHandles schedules competing requests for the handles (unique names) of user, both at once and after a
 // delay.
-func (g *electionGenerator) contendForHandles(user string) {
+func (g *electionScheduleGenerator) contendForHandles(user string) {
 	for _, longest := range []int{300, 3000, 20000} {
 		g.pauseRandomly(longest)
 		g.nextID++
@@ -124,8 +124,8 @@ func (g *electionGenerator) contendForHandles(user string) {
 
 // severeFaultCommand returns a command that injects a fault into the given region. The fault may be a disk loss only if
 // that region is the schedule's designated victim.
-func (g *electionGenerator) severeFaultCommand(at string) string {
-	if at == g.victim && len(g.regions) > 1 && g.chanceInTen(5) {
+func (g *electionScheduleGenerator) severeFaultCommand(at string) string {
+	if at == g.victimRegion && len(g.regions) > 1 && g.chanceInTen(5) {
 		return g.pick("destroy "+at, "destroy "+at, "restore "+at+" "+g.pick("database", "dump", "machine"))
 	}
 	return g.pick("kill "+at, "kill "+at, "partition "+at, "partition "+at, fmt.Sprintf("stall %s %ds", at, 1+g.IntN(20)), g.randomFaultCommand(at), g.randomFaultCommand(at))
@@ -133,20 +133,20 @@ func (g *electionGenerator) severeFaultCommand(at string) string {
 
 // repairOrRemoveVictim usually repairs all faults. Otherwise the victim is lost permanently, and the other regions get a
 // topology.yaml without it.
-func (g *electionGenerator) repairOrRemoveVictim() {
-	if len(g.regions) < 3 || g.changesTopology || !slices.Contains(g.regions, g.victim) || g.chanceInTen(7) {
+func (g *electionScheduleGenerator) repairOrRemoveVictim() {
+	if len(g.regions) < 3 || g.changesTopology || !slices.Contains(g.regions, g.victimRegion) || g.chanceInTen(7) {
 		g.addStep("heal")
 		g.repairRandomVoters(9)
 		return
 	}
-	g.regions = g.removeFromTopology(slices.Clone(g.regions), g.victim)
+	g.regions = g.removeFromTopology(slices.Clone(g.regions), g.victimRegion)
 	g.repairRandomVoters(10)
 	how := g.pick("kill", "destroy", "partition")
 	if how == "partition" || g.chanceInTen(5) {
 		g.topologyArgs[4] = fmt.Sprint(g.nextID) // raising the topology's generation number force-removes the omitted region
 	}
 	g.addStep("heal")
-	g.addStep("%s %s", how, g.victim)
+	g.addStep("%s %s", how, g.victimRegion)
 	for _, name := range g.voters() {
 		g.pauseRandomly(10, 300, 3000)
 		g.deployTopology(name, "configure", true)

@@ -42,7 +42,7 @@ func (q *clientRequest) setAtomicRequest(op workload.Op) {
 // retryBatch resends a batch to the next region if the batch claims handles (unique names) and its recorded outcome is
 // unknown.
 func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
-	again, is := q.atomicRequest.RetryBatch()
+	again, is := q.atomicRequest.CopyBatchForRetry()
 	if !is || r.Outcome != measure.Unknown {
 		return
 	}
@@ -80,15 +80,15 @@ func (w *World) checkNoReservations() error {
 	return nil
 }
 
-// handleDecision identifies one claim or release of a handle.
-type handleDecision struct {
+// handleWriteID identifies one claim or release of a handle.
+type handleWriteID struct {
 	name  string
 	stamp crdt.Stamp
 }
 
 // batchTriggerEvents returns a trigger event for each step of a two-phase commit in the log entry. The events are
 // "reserves" (prepare), "gives" (commit) and "yields" (abort).
-func (w *World) batchTriggerEvents(e *region.Entry) (taken []string) {
+func (w *World) batchTriggerEvents(e *region.Entry) (events []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {
 		settles = "gives"
@@ -96,10 +96,10 @@ func (w *World) batchTriggerEvents(e *region.Entry) (taken []string) {
 	for _, ev := range e.Events {
 		switch {
 		case ev.Kind == region.HandleReserve:
-			taken, w.delegatedDecisions[handleDecision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
-		case ev.Kind == region.HandleSet && w.delegatedDecisions[handleDecision{ev.Key, ev.Stamp}]:
-			taken = append(taken, settles)
+			events, w.expectedReservationOutcomes[handleWriteID{ev.Key, ev.Stamp + 1}] = append(events, "reserves"), true
+		case ev.Kind == region.HandleSet && w.expectedReservationOutcomes[handleWriteID{ev.Key, ev.Stamp}]:
+			events = append(events, settles)
 		}
 	}
-	return taken
+	return events
 }

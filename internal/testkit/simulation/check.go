@@ -57,14 +57,14 @@ func (w *World) checkAvailability() error {
 }
 
 // retryUntilServed retries a request until it succeeds, and reports a violation after a minute.
-func (w *World) retryUntilServed(who, region, words string) error {
+func (w *World) retryUntilServed(clientName, region, words string) error {
 	var r history.Record
 	for begun := time.Now(); time.Since(begun) < time.Minute; time.Sleep(time.Second) {
-		if r = w.sendAndRecord(w.client(who), region, parseRequest(strings.Fields(words))); r.Outcome == measure.OK {
+		if r = w.sendAndRecord(w.client(clientName), region, parseRequest(strings.Fields(words))); r.Outcome == measure.OK {
 			return nil
 		}
 	}
-	return audit.BrokenPromisef("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Response, r.Error)
+	return audit.GuaranteeViolationf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", clientName, region, words, r.Status, r.Response, r.Error)
 }
 
 // readFinalState reads the vectors, ledgers and records of all regions.
@@ -94,7 +94,7 @@ func (w *World) checkHistory() error {
 	if w.finalState == nil {
 		return nil
 	}
-	report, err := audit.Check(w.checkableHistory(), w.finalState, io.Discard)
+	report, err := audit.Check(w.historyWithoutPermittedAnomalies(), w.finalState, io.Discard)
 	if err != nil {
 		return err
 	}
@@ -102,11 +102,11 @@ func (w *World) checkHistory() error {
 		var b strings.Builder
 		report.Print(&b)
 		wrong := slices.IndexFunc(report.Properties, func(p audit.Property) bool { return p.NumViolations > 0 })
-		return audit.BrokenPromisef(report.Properties[wrong].Name, "%s", b.String())
+		return audit.GuaranteeViolationf(report.Properties[wrong].Name, "%s", b.String())
 	}
 	for _, gone := range report.LostWrites {
 		if log := servingLogOf(&gone.Record); !w.lostLogs[log] {
-			return audit.BrokenPromisef("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
+			return audit.GuaranteeViolationf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Response)
 		}
 	}
 	return nil

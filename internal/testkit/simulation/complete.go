@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SaveCompleteness implements node.Store. It records the watermark so that checkCompletenessWatermarks can verify it
+// SaveWriteWatermarks implements node.Store. It records the watermark so that checkCompletenessWatermarks can verify it
 // later.
-func (d *simStore) SaveCompleteness(_ context.Context, c region.WriteWatermarks) error {
+func (d *simStore) SaveWriteWatermarks(_ context.Context, c region.WriteWatermarks) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.down || d.processKilled || d.tables == nil {
@@ -43,7 +43,7 @@ func (w *World) checkCompletenessWatermarks() error {
 		m.database.mu.Unlock()
 		for _, c := range claims {
 			if missing, at, found := w.findEntryMissingFromWatermark(c, kept); found {
-				return audit.BrokenPromisef("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
+				return audit.GuaranteeViolationf("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
 					m.name, missing.Origin.Region, c.CompleteUntil[missing.Origin.Region].Sub(w.startedAt), missing.Seq, missing.Origin, at.Sub(w.startedAt))
 			}
 		}
@@ -53,8 +53,8 @@ func (w *World) checkCompletenessWatermarks() error {
 
 // findEntryMissingFromWatermark returns a log entry that was committed before watermark c, but was not applied. It
 // ignores entries beyond survivingVector.
-func (w *World) findEntryMissingFromWatermark(c region.WriteWatermarks, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
-	for log, last := range kept {
+func (w *World) findEntryMissingFromWatermark(c region.WriteWatermarks, survivingVector crdt.Vector) (next region.Position, at time.Time, found bool) {
+	for log, last := range survivingVector {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
 		if at = w.commitTimes[next]; next.Seq <= last && !w.existedOnlyInBackup(next) && at.Add(2*w.maxSkew).Before(c.CompleteUntil[log.Region]) {
 			return next, at, true

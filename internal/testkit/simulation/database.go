@@ -77,9 +77,9 @@ func (d *database) waitUntil(ctx context.Context, ready func() bool) error {
 }
 
 // stall blocks all writes for the given duration.
-func (d *database) stall(lasts time.Duration) {
-	d.updateAndNotify(func() { d.stalledUntil = time.Now().Add(lasts) })
-	time.AfterFunc(lasts, func() { d.updateAndNotify(func() {}) })
+func (d *database) stall(duration time.Duration) {
+	d.updateAndNotify(func() { d.stalledUntil = time.Now().Add(duration) })
+	time.AfterFunc(duration, func() { d.updateAndNotify(func() {}) })
 }
 
 const (
@@ -124,10 +124,10 @@ func (d *database) readTables() (*tables, error) {
 
 // runWriterTransaction runs change as a transaction with simulated latency. It fires triggers before and after the
 // commit.
-func (d *database) runWriterTransaction(run int, c *store.Commit, change func(*tables) error) error {
+func (d *database) runWriterTransaction(restartsAtConnect int, c *store.Commit, change func(*tables) error) error {
 	time.Sleep(commitLatency)
 	d.onEvent("commits", c)
-	err := d.transact(run, change)
+	err := d.transact(restartsAtConnect, change)
 	if err == nil {
 		d.onEvent("committed", c)
 	}
@@ -136,11 +136,11 @@ func (d *database) runWriterTransaction(run int, c *store.Commit, change func(*t
 
 // transact waits until the database is not stalled, and applies change atomically. It fails if the server has restarted
 // or the disk is full.
-func (d *database) transact(run int, change func(*tables) error) (err error) {
-	_ = d.waitUntil(context.Background(), func() bool { return d.restartCount != run || !time.Now().Before(d.stalledUntil) })
+func (d *database) transact(restartsAtConnect int, change func(*tables) error) (err error) {
+	_ = d.waitUntil(context.Background(), func() bool { return d.restartCount != restartsAtConnect || !time.Now().Before(d.stalledUntil) })
 	d.updateAndNotify(func() {
 		switch {
-		case d.restartCount != run:
+		case d.restartCount != restartsAtConnect:
 			err = errDatabaseDown
 		case d.diskFull:
 			err = diskFullError()

@@ -14,7 +14,7 @@
 // # Schedules
 //
 // A schedule has one step per line, mostly in the syntax of `pangea chaos`; see commands. A step may wait for an event,
-// as in "at 2s when eu commits of us stall eu 20s". GeneralSchedule, ElectionSchedule and similar functions derive
+// as in "at 2s when eu commits of us stall eu 20s". MixedFaultSchedule, ElectionSchedule and similar functions derive
 // schedules from a seed. MutateSchedule varies a known schedule, WithErasures and WithStockSales add steps to one, and
 // Shrink minimizes one that fails.
 //

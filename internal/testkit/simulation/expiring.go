@@ -8,7 +8,7 @@ import (
 
 // raceWithExpiry adds writes and deletions within a round trip of a record's expiry. Some writes repeat that expiry,
 // and some set another.
-func (g *deletionGenerator) raceWithExpiry() {
+func (g *deletionScheduleGenerator) raceWithExpiry() {
 	end := g.now + 2*time.Second
 	same := fmt.Sprint("until=", end)
 	g.writeRecords(g.randomRegion(), same)
@@ -36,7 +36,7 @@ func (g *deletionGenerator) raceWithExpiry() {
 }
 
 // addRateLimiterWorkload uses the records as a rate limiter does: each write sets the expiry to the end of the current time window.
-func (g *deletionGenerator) addRateLimiterWorkload() {
+func (g *deletionScheduleGenerator) addRateLimiterWorkload() {
 	length := time.Duration(1+g.IntN(2)) * time.Second
 	g.tagRemovalVerb = ""
 	for range 3 + g.IntN(3) {
@@ -61,20 +61,20 @@ func (g *deletionGenerator) addRateLimiterWorkload() {
 }
 
 // raceDeletionOfTTLRecords makes a write race with the deletion of records that have an expiry.
-func (g *deletionGenerator) raceDeletionOfTTLRecords() {
+func (g *deletionScheduleGenerator) raceDeletionOfTTLRecords() {
 	end := g.now + 3*time.Second
 	g.writeRecords(g.randomRegion(), fmt.Sprint("until=", end))
 	g.now += 500 * time.Millisecond
-	g.writeRecords(g.victim, g.pick("", fmt.Sprint("until=", end)))
+	g.writeRecords(g.victimRegion, g.pick("", fmt.Sprint("until=", end)))
 	g.deleteRecords(g.victimsPeer)
 	g.pauseRandomly(1500)
 	g.readRecords(g.randomRegion())
 	g.now = end + time.Second
 }
 
-// addManyRows adds so many fields, tags and words to the current records that deleting their rows takes several
+// growRecordsToManyRows adds so many fields, tags and words to the current records that deleting their rows takes several
 // transactions.
-func (g *deletionGenerator) addManyRows(at string) {
+func (g *deletionScheduleGenerator) growRecordsToManyRows(at string) {
 	fields := make([]string, 2*maxRowsDroppedPerTx+g.IntN(4*maxRowsDroppedPerTx))
 	for i := range fields {
 		fields[i] = fmt.Sprint("w", i)

@@ -22,35 +22,35 @@ func (g *scheduleGenerator) isolateVictim() {
 	how := g.pick("", "", "", string(blackhole))
 	if (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5) { // partition the victim and one peer together from all other regions
 		for _, name := range g.regions[2:] {
-			g.addStep("partition %s %s %s", g.victim, name, how)
+			g.addStep("partition %s %s %s", g.victimRegion, name, how)
 			g.addStep("partition %s %s %s", g.victimsPeer, name, how)
 		}
 		return
 	}
 	switch g.IntN(10) {
 	case 0:
-		g.addStep("partition %s>%s %s", g.victim, g.randomPeer(), how)
+		g.addStep("partition %s>%s %s", g.victimRegion, g.randomPeer(), how)
 	case 1:
 		g.addStep("partition %s %s", g.randomPeer(), how)
 	case 2: // no fault
 	case 3:
-		g.addStep("latency %s %s %ds", g.victim, g.randomPeer(), 1+g.IntN(8))
+		g.addStep("latency %s %s %ds", g.victimRegion, g.randomPeer(), 1+g.IntN(8))
 	case 4, 5: // delay the victim's log entries, but not its status reports
-		g.addStep("stall stream-%s %ds", g.victim, 1+g.IntN(20))
+		g.addStep("stall stream-%s %ds", g.victimRegion, 1+g.IntN(20))
 	default:
 		for _, name := range g.regions[2:] {
-			g.addStep("partition %s %s %s", g.victim, name, how)
+			g.addStep("partition %s %s %s", g.victimRegion, name, how)
 		}
 	}
 }
 
 // addTriggeredFault schedules a fault that is injected as soon as a region commits or sends a status report.
 func (g *scheduleGenerator) addTriggeredFault() {
-	at, when := g.victimsPeer, g.pick("commits of "+g.victim, "commits of "+g.victim, "commits of "+g.victim, "committed of "+g.victim, "reports")
+	at, when := g.victimsPeer, g.pick("commits of "+g.victimRegion, "commits of "+g.victimRegion, "commits of "+g.victimRegion, "committed of "+g.victimRegion, "reports")
 	if g.chanceInTen(3) {
-		at, when = g.victim, g.pick("commits", "committed", "reports")
+		at, when = g.victimRegion, g.pick("commits", "committed", "reports")
 	}
-	if at == g.victim && g.chanceInTen(4) {
+	if at == g.victimRegion && g.chanceInTen(4) {
 		g.addStep("when %s %s restore %s database", at, when, at)
 		return
 	}
@@ -78,9 +78,9 @@ func (g *scheduleGenerator) storageOutageCommand(at string) string {
 	return fmt.Sprintf("stall %s %ds", at, g.outageSeconds)
 }
 
-// addMainFault schedules the principal fault of one round of the schedule, such as a disk loss, a restore, a restart or
+// addRandomMajorFault schedules the principal fault of one round of the schedule, such as a disk loss, a restore, a restart or
 // a membership change.
-func (g *scheduleGenerator) addMainFault() {
+func (g *scheduleGenerator) addRandomMajorFault() {
 	kind := g.IntN(11)
 	switch {
 	case (len(g.regions) > 3 || g.regionToAdd != "") && g.chanceInTen(5):
@@ -90,17 +90,17 @@ func (g *scheduleGenerator) addMainFault() {
 	}
 	switch kind {
 	case 0, 1, 2:
-		g.addStep("destroy %s", g.victim)
+		g.addStep("destroy %s", g.victimRegion)
 		g.victimDown = true
 	case 3, 4, 5:
-		g.addStep("restore %s %s", g.victim, g.pick("database", "dump", "machine", "machine"))
+		g.addStep("restore %s %s", g.victimRegion, g.pick("database", "dump", "machine", "machine"))
 		g.addRandomRequests(4)
-		g.addReads(g.victim, "handle h0", "handle h1", "handle h2", "handle h3")
+		g.addReads(g.victimRegion, "handle h0", "handle h1", "handle h2", "handle h3")
 	case 6:
-		g.restartRegion(g.pick(g.victim, g.randomPeer()))
+		g.restartRegion(g.pick(g.victimRegion, g.randomPeer()))
 	case 7, 8:
 		if g.chanceInTen(3) || len(g.regions) > 3 {
-			g.addStep("destroy %s", g.victim)
+			g.addStep("destroy %s", g.victimRegion)
 			g.victimDown = true
 		}
 		g.reconfigure()
@@ -109,9 +109,9 @@ func (g *scheduleGenerator) addMainFault() {
 	case 11:
 		g.forceSnapshotInstall(g.pick(g.regions...))
 	default:
-		g.addStep("skew %s %s", g.victim, g.pick("1h", "-1h", "3s"))
+		g.addStep("skew %s %s", g.victimRegion, g.pick("1h", "-1h", "3s"))
 		g.addRandomRequests(2)
-		g.addStep("skew %s 0s", g.victim)
+		g.addStep("skew %s 0s", g.victimRegion)
 	}
 }
 

@@ -46,7 +46,7 @@ func (w *World) runFinalChecks() (err error) {
 	}
 	for begun := time.Now(); w.whyElectionUnsettled() != ""; time.Sleep(500 * time.Millisecond) {
 		if time.Since(begun) > recoveryTimeout {
-			return audit.BrokenPromisef("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyElectionUnsettled())
+			return audit.GuaranteeViolationf("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyElectionUnsettled())
 		}
 	}
 	if err := cmp.Or(w.firstViolation(), w.checkCompletenessWatermarks()); err != nil {
@@ -148,7 +148,7 @@ func (w *World) awaitConvergence() error {
 			return nil
 		}
 	}
-	return audit.BrokenPromisef("convergence", "not %s after all faults have ended: %s", recoveryTimeout, why)
+	return audit.GuaranteeViolationf("convergence", "not %s after all faults have ended: %s", recoveryTimeout, why)
 }
 
 // whyNotConverged returns "" if all regions are ready and have the same version vector, and the reason otherwise.
@@ -199,7 +199,7 @@ func eventually(timeout time.Duration, check func() error) error {
 // recordViolation records that the guarantee named promise was violated, unless an earlier violation is recorded. The
 // caller must hold w.mu.
 func (w *World) recordViolation(promise, format string, args ...any) {
-	w.violation = cmp.Or(w.violation, audit.BrokenPromisef(promise, format, args...))
+	w.violation = cmp.Or(w.violation, audit.GuaranteeViolationf(promise, format, args...))
 }
 
 func (w *World) firstViolation() (err error) {

@@ -15,7 +15,7 @@ type scheduleGenerator struct {
 	steps []Step
 
 	regions       []string
-	victim        string // the only region whose disks may be lost, so that writes with X-Ack: peer survive
+	victimRegion  string // the only region whose disks may be lost, so that writes with X-Ack: peer survive
 	victimsPeer   string
 	topologyArgs  []string // topology.yaml, in the form that parseTopologyArgs parses
 	regionToAdd   string   // a region that will be added to topology.yaml later, or ""
@@ -26,13 +26,13 @@ type scheduleGenerator struct {
 }
 
 // MixedFaultSchedule returns a random schedule of partitions, crashes, disk losses, restores and topology changes.
-func GeneralSchedule(seed uint64) []Step {
+func MixedFaultSchedule(seed uint64) []Step {
 	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 1)), regions: []string{"us", "eu", "ap"}}
 	if g.IntN(4) == 0 {
 		g.regions = append(g.regions, "sa")
 	}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
-	g.victim, g.victimsPeer = g.regions[0], g.regions[1]
+	g.victimRegion, g.victimsPeer = g.regions[0], g.regions[1]
 	present := g.regions
 	if g.chanceInTen(2) {
 		g.regionToAdd = present[len(present)-1]
@@ -48,7 +48,7 @@ func GeneralSchedule(seed uint64) []Step {
 	g.addStep("ask 0 %s patch o g v0", g.victimsPeer)
 	g.addRandomRequests(2)
 	g.now += 300 * time.Millisecond
-	g.addStep("copy %s", g.victim)
+	g.addStep("copy %s", g.victimRegion)
 	for range 1 + g.IntN(3) {
 		g.addFaultRound()
 	}
@@ -70,8 +70,8 @@ func (g *scheduleGenerator) randomPeer() string { return g.regions[1+g.IntN(len(
 func (g *scheduleGenerator) chanceInTen(n int) bool { return g.IntN(10) < n }
 
 // pauseRandomly advances the time by a random duration, up to a limit picked at random from limitsMillis.
-func (g *scheduleGenerator) pauseRandomly(longest ...int) {
-	g.now += time.Millisecond * time.Duration(1+g.IntN(longest[g.IntN(len(longest))]))
+func (g *scheduleGenerator) pauseRandomly(limitsMillis ...int) {
+	g.now += time.Millisecond * time.Duration(1+g.IntN(limitsMillis[g.IntN(len(limitsMillis))]))
 }
 
 // addFaultRound schedules one round of writes, faults and repairs. The main fault hits the victim region while its
@@ -83,30 +83,30 @@ func (g *scheduleGenerator) addFaultRound() {
 	key := g.prepareConflict()
 	late := g.chanceInTen(5)
 	if late {
-		g.addStep("partition %s %s", g.victim, g.pick("", "", string(blackhole)))
+		g.addStep("partition %s %s", g.victimRegion, g.pick("", "", string(blackhole)))
 	} else {
 		g.isolateVictim()
 	}
 	g.pauseRandomly(20, 200)
-	g.writeConflict(key, g.victim, g.regions[len(g.regions)-1])
+	g.writeConflict(key, g.victimRegion, g.regions[len(g.regions)-1])
 	g.addRandomRequests(2)
 	g.pauseRandomly(200, 1500)
 	if g.chanceInTen(7) {
 		g.addTriggeredFault()
 	}
 	if late && g.chanceInTen(8) {
-		g.addStep("heal %s %s", g.victim, g.victimsPeer)
+		g.addStep("heal %s %s", g.victimRegion, g.victimsPeer)
 		g.pauseRandomly(1500)
 	}
 	g.addRandomRequests(2)
 	g.pauseRandomly(50, 300, 1500, 7000)
-	g.addMainFault()
+	g.addRandomMajorFault()
 	g.pauseRandomly(50, 1500)
 	if g.chanceInTen(8) {
 		g.addStep("heal")
 	}
 	if g.victimDown && g.chanceInTen(9) {
-		g.addStep("start %s", g.victim)
+		g.addStep("start %s", g.victimRegion)
 		g.victimDown = false
 	}
 	g.pauseRandomly(1500, 3000, 8000)
@@ -127,21 +127,21 @@ func (g *scheduleGenerator) prepareConflict() int {
 
 // writeConflict schedules conflicting writes in two regions. The first sets a field and a tag, and claims some handles.
 // The second removes that field and tag, possibly concurrently.
-func (g *scheduleGenerator) writeConflict(key int, one, other string) {
-	g.addStep("ask p%d %s patch o f%d w", key, one, key)
-	g.addStep("ask p%d %s add s t%d", key, one, key)
+func (g *scheduleGenerator) writeConflict(key int, firstRegion, secondRegion string) {
+	g.addStep("ask p%d %s patch o f%d w", key, firstRegion, key)
+	g.addStep("ask p%d %s add s t%d", key, firstRegion, key)
 	for handle := range 6 {
-		g.addStep("ask c%d-%d %s claim h%d u%d", key, handle, one, handle, key)
+		g.addStep("ask c%d-%d %s claim h%d u%d", key, handle, firstRegion, handle, key)
 	}
 	g.pauseRandomly(100, 300)
-	g.addStep("ask q%d %s patch o f%d null", key, other, key)
-	g.addStep("ask q%d %s remove s t%d", key, other, key)
+	g.addStep("ask q%d %s patch o f%d null", key, secondRegion, key)
+	g.addStep("ask q%d %s remove s t%d", key, secondRegion, key)
 }
 
 // addRandomRequests adds up to n requests for a few shared keys, at the victim and in other regions.
 func (g *scheduleGenerator) addRandomRequests(n int) {
 	for range 1 + g.IntN(n) {
-		at := g.pick(g.victim, g.victimsPeer, g.randomPeer())
+		at := g.pick(g.victimRegion, g.victimsPeer, g.randomPeer())
 		g.nextID++
 		g.addStep("ask %d %s %s", g.IntN(3), at, g.randomRequest())
 		g.pauseRandomly(5, 40)

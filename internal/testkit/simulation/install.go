@@ -30,8 +30,8 @@ func (s *writerSession) BeginInstall(context.Context) (writer.SnapshotInstallTx,
 }
 
 // WriteRows implements writer.SnapshotInstallTx.
-func (j *snapshotInstall) WriteRows(_ context.Context, rows *state.Rows, account *state.LedgerDelta) error {
-	j.changes = append(j.changes, captureChanges(rows, account))
+func (j *snapshotInstall) WriteRows(_ context.Context, rows *state.Rows, ledgerDelta *state.LedgerDelta) error {
+	j.changes = append(j.changes, captureChanges(rows, ledgerDelta))
 	return nil
 }
 

@@ -27,7 +27,7 @@ func (w *World) checkSeqReuse(e *region.Entry) {
 			w.recordViolation("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
-	if slices.ContainsFunc(w.observersOfDestroyedLogs[e.Origin], func(p *process) bool { return p.machine.runningProcess == p }) && !solo {
+	if slices.ContainsFunc(w.processesAwareOfDestroyedLog[e.Origin], func(p *process) bool { return p.machine.runningProcess == p }) && !solo {
 		w.recordViolation("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
 	clear(w.stateByVector) // after the reuse, equal version vectors no longer imply equal state
@@ -66,10 +66,10 @@ func (d *database) logEntryAt(at region.Position) *region.Entry {
 	return nil
 }
 
-// expectCatchUp records what the reachable peers of the starting process p have applied. The process must catch up with
+// recordCatchUpTargets records what the reachable peers of the starting process p have applied. The process must catch up with
 // them before it serves (I13).
-func (w *World) expectCatchUp(p *process) {
-	p.catchUpVectors = map[string]crdt.Vector{}
+func (w *World) recordCatchUpTargets(p *process) {
+	p.peerVectorsAtStart = map[string]crdt.Vector{}
 	for _, name := range p.topology.RegionNames() {
 		if own := p.database.currentTables(); own != nil && !own.peers[name].HoldsLogRetention && own.peers[name].Region != "" {
 			continue
@@ -79,7 +79,7 @@ func (w *World) expectCatchUp(p *process) {
 		d := m.database
 		d.mu.Lock()
 		if near && m.runningProcess != nil && !d.down && !d.diskFull && time.Now().After(d.stalledUntil) && d.tables != nil {
-			p.catchUpVectors[name] = d.tables.appliedVector()
+			p.peerVectorsAtStart[name] = d.tables.appliedVector()
 		}
 		d.mu.Unlock()
 	}
@@ -94,7 +94,7 @@ func (w *World) checkCaughtUp(name string, response []byte) {
 	if p == nil {
 		return
 	}
-	for peer, had := range p.catchUpVectors {
+	for peer, had := range p.peerVectorsAtStart {
 		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].decommissioned // the peer was removed without handing over its log
 		if !dropped && !responseVector(response).Covers(had) {
 			w.recordViolation("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, responseVector(response), peer, had)

@@ -20,8 +20,8 @@ func (d *simStore) ListRecordTombstones(ctx context.Context, after region.Ref, l
 	return parts[:min(len(parts), limit)], err
 }
 
-// TombstonesHidingRows implements gc.Store.
-func (d *simStore) TombstonesHidingRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error) {
+// TombstonesWithUnpurgedRows implements gc.Store.
+func (d *simStore) TombstonesWithUnpurgedRows(ctx context.Context, after region.Ref, limit int) ([]store.LifecycleRow, error) {
 	parts, err := d.ListRecordTombstones(ctx, after, 1<<30)
 	parts = slices.DeleteFunc(parts, func(p store.LifecycleRow) bool { return !strings.HasPrefix(p.PartName, state.SoftDeletedRowPrefix) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
@@ -50,13 +50,13 @@ func compareByClassAndKey(a, b region.Ref) int {
 }
 
 // lifecycleRows returns the expiry rows of all records if wantExpiries is true, and their tombstone rows otherwise.
-func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.LifecycleRow, err error) {
+func (d *simStore) lifecycleRows(ctx context.Context, wantExpiries bool) (parts []store.LifecycleRow, err error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, row := range t.rows.LifecycleRows() {
-		if memrows.IsExpiryRow(row) == ends {
+		if memrows.IsExpiryRow(row) == wantExpiries {
 			parts = append(parts, store.LifecycleRow{Ref: region.Ref{Class: row.Class, Key: row.Key}, PartName: row.LifecycleRowName, Register: row.Register})
 		}
 	}

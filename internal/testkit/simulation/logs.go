@@ -93,11 +93,11 @@ func (d *simStore) DropLogPartitionsBelow(_ context.Context, log crdt.Origin, ke
 }
 
 // firstSeqToKeep returns where a trimmed log must begin: at keepFromSeq, or earlier if unapplied entries precede that.
-func (t *tables) firstSeqToKeep(log crdt.Origin, keep uint64) uint64 {
+func (t *tables) firstSeqToKeep(log crdt.Origin, keepFromSeq uint64) uint64 {
 	if p := t.logPositions[log]; p.Applied < p.Stored {
-		return min(keep, p.Applied+1)
+		return min(keepFromSeq, p.Applied+1)
 	}
-	return keep
+	return keepFromSeq
 }
 
 // DeleteOldLogEntries implements node.Store.

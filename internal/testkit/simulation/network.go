@@ -33,8 +33,8 @@ type link struct {
 type failureMode string
 
 const (
-	refuse    failureMode = "refuse"    // connections are closed, and new ones refused
-	blackhole failureMode = "blackhole" // connections stay open, and bytes are dropped
+	refuseConnections failureMode = "refuse"    // connections are closed, and new ones refused
+	blackhole         failureMode = "blackhole" // connections stay open, and bytes are dropped
 )
 
 func (n *network) updateAndNotify(do func()) {
@@ -47,7 +47,7 @@ func (n *network) updateAndNotify(do func()) {
 
 // linkState returns the failure mode of l, the process running at its target, and a channel that is closed when either may
 // have changed.
-func (n *network) linkState(l *link) (cut failureMode, at *process, changed <-chan struct{}) {
+func (n *network) linkState(l *link) (failure failureMode, at *process, changed <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.failure, n.processByRegion[l.target], n.changed
@@ -94,7 +94,7 @@ func (n *network) close(conn net.Conn) {
 func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
 	time.Sleep(2 * n.nextDelay(l))
 	cut, at, _ := n.linkState(l)
-	if cut == refuse || at == nil {
+	if cut == refuseConnections || at == nil {
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 	}
 	near, in := net.Pipe()

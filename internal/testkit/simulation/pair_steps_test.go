@@ -92,7 +92,7 @@ func (w *pair) join(p, other *party) {
 			logs := map[crdt.Origin]region.LogProgress{}
 			for log, at := range theirs.Header.Logs {
 				if log.Region != p.name {
-					joined, err := store.MergeProgress(log, ours.Header.Logs[log], at)
+					joined, err := store.MergeLogProgress(log, ours.Header.Logs[log], at)
 					must(w.t, err)
 					logs[log] = joined
 				}
@@ -150,7 +150,7 @@ func (w *pair) purgeTombstones(p, other *party) {
 	slices.SortFunc(page, func(a, b store.LifecycleRow) int {
 		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.PartName, b.PartName))
 	})
-	hidden, errHidden := p.store.TombstonesHidingRows(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
+	hidden, errHidden := p.store.TombstonesWithUnpurgedRows(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
 	slices.SortFunc(hidden, func(a, b store.LifecycleRow) int { return cmp.Compare(a.PartName, b.PartName) })
 	w.logf("hidden %+v, %v", hidden, failure(errHidden))
 	ends, errEnds := p.store.ExpiredRecords(ctx, store.LifecycleRow{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
@@ -217,7 +217,7 @@ func (w *pair) erase(p, _ *party) {
 	w.logf("claimed %+v, %v", claimed, failure(err))
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.KeyRanges(), 1000)
 	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
-	left, errLeft := p.store.ErasureResidue(ctx)
+	left, errLeft := p.store.OldestUnerasableRows(ctx)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.StageDeleting, store.Erasure{}, 10)
 	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestHandleTombstones, known.Erasure, len(open),

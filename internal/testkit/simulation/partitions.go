@@ -54,7 +54,7 @@ func PartitionSchedule(seed uint64) []Step {
 }
 
 // partitionVotersInTwo partitions the voters into two random groups, and adds handle requests on both sides.
-func (g *electionGenerator) partitionVotersInTwo() {
+func (g *electionScheduleGenerator) partitionVotersInTwo() {
 	one, other := []string{}, []string{}
 	for _, name := range g.voters() {
 		if g.chanceInTen(5) {
@@ -77,7 +77,7 @@ func (g *electionGenerator) partitionVotersInTwo() {
 }
 
 // crash destroys or kills the named region, sometimes destroys the witness too, and restarts them.
-func (g *electionGenerator) crash(name string) {
+func (g *electionScheduleGenerator) crash(name string) {
 	g.addStep("%s %s", g.pick("destroy", "destroy", "destroy", "kill"), name)
 	if g.hasWitness() && g.chanceInTen(3) {
 		g.restartAfterCommand(region.Witness, "destroy witness")

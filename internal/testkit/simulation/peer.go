@@ -47,7 +47,7 @@ func (p *peerConnection) stayConnected(at *process) {
 	defer cut()
 	for connected := false; ; connected = true {
 		how, now, changed := p.net.linkState(p.link)
-		if how == refuse || now != at || conn.Err() != nil {
+		if how == refuseConnections || now != at || conn.Err() != nil {
 			break
 		}
 		if !connected {

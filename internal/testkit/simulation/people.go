@@ -57,7 +57,7 @@ func (w *World) writePersonalData(words []string) {
 		"profile": request.PutProfile(key, fmt.Appendf(nil, "%q", value)),
 		"prefs":   request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{"f":%q,%[1]q:1}`, value)),
 		"unset":   request.PatchPrefs(key, fmt.Appendf(nil, `{"f":1,%q:null}`, value)),
-		"counter": request.Add(key, 1),
+		"counter": request.AddToCounter(key, 1),
 		"tags":    request.AddTag(key, value),
 		"text":    {Method: "POST", Path: "/text/" + url.PathEscape(key) + "/splice", Body: fmt.Appendf(nil, `{"insert":%q}`, value)},
 		"delete":  request.Delete([]string{"profile", "counter", "tags", "text"}[p.numWrites%4], key),
@@ -69,7 +69,7 @@ func (w *World) writePersonalData(words []string) {
 	if p.numWrites%4 == 0 && (what == "profile" || what == "tags") {
 		ask.Expires = w.startedAt.Add(9000 * time.Hour).UTC().Format(time.RFC3339)
 	}
-	w.recorder.pendingRequests.Go(func() { w.sendUnrecorded(at, ask) })
+	w.recorder.pendingRequests.Go(func() { w.sendWithoutRecording(at, ask) })
 }
 
 // writeAfterErasure writes a new field for the person in the given region, if that region knows that the erasure has
@@ -82,7 +82,7 @@ func (w *World) writeAfterErasure(at string, p *dataSubject) {
 	ask := request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{%q:1}`, field))
 	ask.Ack = "peer"
 	w.recorder.pendingRequests.Go(func() {
-		if w.sendUnrecorded(at, ask) == 200 {
+		if w.sendWithoutRecording(at, ask) == 200 {
 			w.withLock(func() { p.fieldsWrittenAfterErasure = append(p.fieldsWrittenAfterErasure, field) })
 		}
 	})
@@ -98,22 +98,22 @@ func (w *World) requestErasure(words []string) {
 	body, _ := json.Marshal(region.Subject{Prefixes: []string{p.name + "/"}, Keys: []string{"cart:" + p.personalDataMarker()}})
 	w.recorder.pendingRequests.Go(func() {
 		for begun := time.Now(); time.Since(begun) < requestTimeout; time.Sleep(time.Second) {
-			if status := w.sendUnrecorded(words[0], request.Request{Method: "POST", Path: "/erasures", Body: body}); status != 503 {
+			if status := w.sendWithoutRecording(words[0], request.Request{Method: "POST", Path: "/erasures", Body: body}); status != 503 {
 				return
 			}
 		}
 	})
 }
 
-// sendUnrecorded sends a request without recording it in the history. It returns the HTTP status, or 0 if there was no response.
-func (w *World) sendUnrecorded(at string, ask request.Request) (status int) {
+// sendWithoutRecording sends a request without recording it in the history. It returns the HTTP status, or 0 if there was no response.
+func (w *World) sendWithoutRecording(at string, req request.Request) (status int) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	resp, body, err := ask.Send(ctx, w.httpClient(at), "http://"+at)
+	resp, body, err := req.Send(ctx, w.httpClient(at), "http://"+at)
 	if err == nil {
 		status = resp.StatusCode
 	}
-	w.logger.Info("response", "region", at, "ask", ask.Method+" "+ask.Path+" "+string(ask.Body), "status", status, "answer", string(body), "err", err)
+	w.logger.Info("response", "region", at, "ask", req.Method+" "+req.Path+" "+string(req.Body), "status", status, "answer", string(body), "err", err)
 	return status
 }
 
@@ -147,7 +147,7 @@ func (w *World) noteErasureStep(p *dataSubject, name string, step *region.Erasur
 	}
 	for _, other := range w.machines[name].topology.RegionNames() {
 		if same, finished := p.logsPurgedByRegion[other]; (same || !finished) && !w.isForceRemoved(other) {
-			w.violation = cmp.Or(w.violation, audit.Erasure{Traces: w.machine(other).findPersonalData(p)}.Check())
+			w.violation = cmp.Or(w.violation, audit.ErasureFindings{Traces: w.machine(other).findPersonalData(p)}.Check())
 		}
 	}
 }
@@ -155,7 +155,7 @@ func (w *World) noteErasureStep(p *dataSubject, name string, step *region.Erasur
 // findPersonalData describes each place on the machine's disks that still contains data of the given person.
 func (m *machine) findPersonalData(p *dataSubject) []string {
 	var all []string
-	if h, _ := m.stream.snapshot(); bytes.Contains(h.personalDataResidue, []byte(p.personalDataMarker())) {
+	if h, _ := m.stream.snapshot(); bytes.Contains(h.personalDataLeftInFiles, []byte(p.personalDataMarker())) {
 		all = append(all, m.name+": "+p.personalDataMarker()+" in the files of the stream")
 	}
 	t := cmp.Or(m.database.currentTables(), &tables{})
@@ -187,7 +187,7 @@ func (w *World) checkErasures() error {
 	})
 }
 
-func (w *World) observeErasure(p *dataSubject) (seen audit.Erasure) {
+func (w *World) observeErasure(p *dataSubject) (seen audit.ErasureFindings) {
 	if slices.ContainsFunc(w.regions(), func(name string) bool { _, given := w.forceRemovedRegions[name]; return given }) {
 		return seen // nothing is guaranteed if a force-removed region was added again with its data
 	}
@@ -200,7 +200,7 @@ func (w *World) observeErasure(p *dataSubject) (seen audit.Erasure) {
 		case !e.InStage(region.StageErased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
 			return seen
 		case !e.InStage(region.StageErased):
-			return audit.Erasure{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.findPersonalData(p))}
+			return audit.ErasureFindings{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.findPersonalData(p))}
 		}
 		seen.Traces = append(seen.Traces, m.findPersonalData(p)...)
 		for _, field := range p.fieldsWrittenAfterErasure {

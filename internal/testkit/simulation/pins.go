@@ -78,7 +78,7 @@ func (w *World) checkPinnedKeyPlacement(name string, t *tables) {
 
 // writeWithStalePins sends a region a write to a key that only the region home may store. The receiving region has an
 // outdated topology.yaml without that rule, and must still not store the key.
-func (g *deletionGenerator) writeWithStalePins(name, home string) {
+func (g *deletionScheduleGenerator) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
 	g.addStep("%s %s", g.pick("partition", "heal"), name)
 	g.addStep("%s %s %s %s 6 %s", g.pick("configure", "change"), name, all, all, longPeerRetention)

@@ -19,8 +19,8 @@ func (g *scheduleGenerator) reconfigure() {
 	case kind == 0 || len(names) == 1:
 		g.topologyArgs[2] = g.pick("4", "5", "9")
 	case kind == 1:
-		names = g.removeFromTopology(names, g.victim)
-		g.addStep("%s %s", g.pick("destroy", "kill"), g.victim)
+		names = g.removeFromTopology(names, g.victimRegion)
+		g.addStep("%s %s", g.pick("destroy", "kill"), g.victimRegion)
 		g.victimDown, g.repairCommand = false, ""
 	case kind == 2, kind == 3:
 		g.decommissionRegion(names)
@@ -37,8 +37,8 @@ func (g *scheduleGenerator) reconfigure() {
 }
 
 // removeFromTopology removes regions from topology.yaml, and returns the names of the remaining ones.
-func (g *scheduleGenerator) removeFromTopology(names []string, gone ...string) []string {
-	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(gone, name) })
+func (g *scheduleGenerator) removeFromTopology(names []string, removed ...string) []string {
+	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(removed, name) })
 	g.topologyArgs[0] = strings.Join(names, ",")
 	g.topologyArgs[1] = g.topologyArgs[0]
 	return names
@@ -47,12 +47,12 @@ func (g *scheduleGenerator) removeFromTopology(names []string, gone ...string) [
 // decommissionRegion decommissions a region. The region may be added again, with its old disks or with empty ones.
 func (g *scheduleGenerator) decommissionRegion(names []string) {
 	if g.victimDown { // decommissioning needs all regions to run
-		g.addStep("start %s", g.victim)
+		g.addStep("start %s", g.victimRegion)
 		g.victimDown = false
 	}
 	leaves := g.pick(names...)
-	if len(names) == 2 && slices.Contains(names, g.victim) {
-		leaves = g.victim // remove the region that may lose its disks, so that it never holds the only copy
+	if len(names) == 2 && slices.Contains(names, g.victimRegion) {
+		leaves = g.victimRegion // remove the region that may lose its disks, so that it never holds the only copy
 	}
 	g.rollOutTopology(g.removeFromTopology(names, leaves), "change")
 	if g.chanceInTen(6) {
@@ -66,8 +66,8 @@ func (g *scheduleGenerator) decommissionRegion(names []string) {
 // forceRemoveRegions kills or partitions the victim, or all regions but one, and force-removes them. One of them may be added
 // again.
 func (g *scheduleGenerator) forceRemoveRegions(names []string) {
-	lost := []string{g.victim}
-	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.chanceInTen(6) {
+	lost := []string{g.victimRegion}
+	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victimRegion }); g.chanceInTen(6) {
 		left := g.pick(rest...)
 		lost = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == left })
 	}
@@ -92,12 +92,12 @@ func (g *scheduleGenerator) forceRemoveRegions(names []string) {
 
 // rollOutTopology gives the current topology.yaml to one region at a time, while clients write. The command "configure"
 // restarts each region, and "change" reloads the file.
-func (g *scheduleGenerator) rollOutTopology(names []string, verb string) {
+func (g *scheduleGenerator) rollOutTopology(names []string, command string) {
 	for _, name := range names {
 		if name == g.regionToAdd {
 			g.addStep("configure %s %s", name, strings.Join(g.topologyArgs, " "))
 		} else {
-			g.addStep("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
+			g.addStep("%s %s %s", command, name, strings.Join(g.topologyArgs, " "))
 		}
 		g.pauseRandomly(300, 3000, 8000)
 		if g.chanceInTen(3) {
@@ -122,12 +122,12 @@ func (g *scheduleGenerator) addConflictDuringPartition(at string) {
 }
 
 // writeEverywhere makes all regions write one key, and claim the given number of handles, at the same instant.
-func (g *scheduleGenerator) writeEverywhere(handles int) {
+func (g *scheduleGenerator) writeEverywhere(handleCount int) {
 	for _, name := range g.regions {
 		g.nextID++
 		g.addStep("ask d%d %s put p v%d", g.nextID, name, g.nextID)
 	}
-	for _, handle := range g.Perm(6)[:handles] {
+	for _, handle := range g.Perm(6)[:handleCount] {
 		for _, name := range g.regions {
 			g.nextID++
 			g.addStep("ask d%d %s claim h%d u%d", g.nextID, name, handle, g.nextID)

@@ -6,10 +6,10 @@ import (
 )
 
 // randomRegion returns a random region.
-func (g *deletionGenerator) randomRegion() string { return g.pick(g.regions...) }
+func (g *deletionScheduleGenerator) randomRegion() string { return g.pick(g.regions...) }
 
 // addMixedRequests adds a few deletions, writes and reads of the current records in random regions.
-func (g *deletionGenerator) addMixedRequests() {
+func (g *deletionScheduleGenerator) addMixedRequests() {
 	for range 2 + g.IntN(3) {
 		switch at := g.randomRegion(); g.IntN(7) {
 		case 0, 1, 2:
@@ -25,7 +25,7 @@ func (g *deletionGenerator) addMixedRequests() {
 
 // deleteRecords schedules deletions of the scenario's records in the given region. In half of the cases it then writes
 // them again.
-func (g *deletionGenerator) deleteRecords(at string) {
+func (g *deletionScheduleGenerator) deleteRecords(at string) {
 	for _, class := range g.recordClasses {
 		g.addRequest(at, class, fmt.Sprintf("delete %s %s", class, g.recordKey))
 	}
@@ -35,14 +35,14 @@ func (g *deletionGenerator) deleteRecords(at string) {
 }
 
 // readRecords schedules reads of the scenario's records in the given region.
-func (g *deletionGenerator) readRecords(at string) {
+func (g *deletionScheduleGenerator) readRecords(at string) {
 	for _, class := range g.recordClasses {
 		g.addRequest(at, class, fmt.Sprintf("read %s %s", class, g.recordKey))
 	}
 }
 
 // writeRecords schedules writes to the scenario's records in the given region. It appends options to each request.
-func (g *deletionGenerator) writeRecords(at, options string) {
+func (g *deletionScheduleGenerator) writeRecords(at, options string) {
 	for _, class := range g.recordClasses {
 		g.nextID++
 		g.addRequest(at, class, g.randomWrite(class)+" "+options)
@@ -51,7 +51,7 @@ func (g *deletionGenerator) writeRecords(at, options string) {
 
 // addRequest schedules a request to the given region. Each pair of region and data class has its own client, so
 // consecutive requests may overlap and share a log entry.
-func (g *deletionGenerator) addRequest(at, class, words string) {
+func (g *deletionScheduleGenerator) addRequest(at, class, words string) {
 	g.addStep("ask %s-%s %s %s", at, class, at, words)
 	g.now += time.Duration(g.IntN(3)) * time.Millisecond
 }

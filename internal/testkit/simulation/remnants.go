@@ -40,7 +40,7 @@ func (d *simStore) FindErasable(_ context.Context, class region.Class, spans reg
 	if err != nil {
 		return nil, err
 	}
-	found := slices.DeleteFunc(t.rows.RecordsInSpans(class, region.ErasureRanges{Keys: spans.Keys, HandleNames: spans.HandleNames}), func(r region.ErasureMatch) bool { return r.Key <= after })
+	found := slices.DeleteFunc(t.rows.RecordsInKeyRanges(class, region.ErasureRanges{Keys: spans.Keys, HandleNames: spans.HandleNames}), func(r region.ErasureMatch) bool { return r.Key <= after })
 	return found[:min(len(found), limit)], nil
 }
 
@@ -52,7 +52,7 @@ func (d *simStore) HandlesByClaimant(_ context.Context, spans []region.KeyRange,
 	order := func(a, b region.ErasureMatch) int {
 		return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key))
 	}
-	found := slices.DeleteFunc(t.rows.RecordsInSpans(region.Handle, region.ErasureRanges{Claimants: spans}), func(r region.ErasureMatch) bool { return order(r, after) <= 0 })
+	found := slices.DeleteFunc(t.rows.RecordsInKeyRanges(region.Handle, region.ErasureRanges{Claimants: spans}), func(r region.ErasureMatch) bool { return order(r, after) <= 0 })
 	slices.SortFunc(found, order)
 	return found[:min(len(found), limit)], nil
 }
@@ -65,7 +65,7 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 			return
 		}
 		t.conflicts = slices.DeleteFunc(slices.Clone(t.conflicts), func(c state.Conflict) bool {
-			gone := erased < limit && spansCoverConflict(spans, c)
+			gone := erased < limit && erasureCoversConflict(spans, c)
 			if gone {
 				erased++
 			}
@@ -78,17 +78,17 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 // AnalyzeTables does nothing, because the simulated database has no query planner.
 func (d *simStore) AnalyzeTables(context.Context) error { return nil }
 
-func spansCoverConflict(spans region.ErasureRanges, c state.Conflict) bool {
+func erasureCoversConflict(spans region.ErasureRanges, c state.Conflict) bool {
 	if c.Class != region.Handle {
-		return memrows.InAnySpan(spans.Keys, c.Key)
+		return memrows.InAnyKeyRange(spans.Keys, c.Key)
 	}
 	lost, won := c.Claimants()
-	return lost+won == "" || memrows.InAnySpan(spans.HandleNames, c.Key) || memrows.InAnySpan(spans.Claimants, lost) || memrows.InAnySpan(spans.Claimants, won)
+	return lost+won == "" || memrows.InAnyKeyRange(spans.HandleNames, c.Key) || memrows.InAnyKeyRange(spans.Claimants, lost) || memrows.InAnyKeyRange(spans.Claimants, won)
 }
 
-// ErasureResidue returns the leftovers that may still hold erased personal data. In the simulation, only tombstones of
+// OldestUnerasableRows returns the leftovers that may still hold erased personal data. In the simulation, only tombstones of
 // released handles can.
-func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, error) {
+func (d *simStore) OldestUnerasableRows(ctx context.Context) (store.OldestUnerasableRows, error) {
 	released, err := d.ReleasedHandles(ctx, "", 1<<30)
 	first := crdt.Vector{}
 	for _, r := range released {
@@ -96,7 +96,7 @@ func (d *simStore) ErasureResidue(ctx context.Context) (store.ErasureResidue, er
 			first[r.Origin] = r.Seq
 		}
 	}
-	return store.ErasureResidue{OldestHandleTombstones: first}, err
+	return store.OldestUnerasableRows{OldestHandleTombstones: first}, err
 }
 
 // ReleasedHandles implements gc.Store.

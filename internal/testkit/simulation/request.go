@@ -50,10 +50,10 @@ func (q *clientRequest) parseOptions(words []string) []string {
 }
 
 // setHeaders sets the request's headers. Expiry times are relative to simulationStart.
-func (q *clientRequest) setHeaders(begun time.Time) {
+func (q *clientRequest) setHeaders(simulationStart time.Time) {
 	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ackLevel, q.ifMatch, q.expires
 	if q.expires != "" && q.expires != "never" {
-		q.request.Expires = begun.Add(mustParseDuration(q.expires)).UTC().Format(time.RFC3339Nano)
+		q.request.Expires = simulationStart.Add(mustParseDuration(q.expires)).UTC().Format(time.RFC3339Nano)
 	}
 }
 
@@ -96,7 +96,7 @@ func parseRequest(words []string) (q clientRequest) {
 		if q.kind == workload.Decr {
 			by = -by
 		}
-		q.class, q.request = workload.Counter, request.Add(q.key, by)
+		q.class, q.request = workload.Counter, request.AddToCounter(q.key, by)
 	case workload.Put:
 		q.class, q.request = workload.Profile, request.PutProfile(q.key, fmt.Appendf(nil, "%q", words[2]))
 	case workload.AddTag:
@@ -140,7 +140,7 @@ func (g *scheduleGenerator) randomRequest() string {
 }
 
 // randomWrite returns the schedule text of a random write to the current record of class.
-func (g *deletionGenerator) randomWrite(class string) string {
+func (g *deletionScheduleGenerator) randomWrite(class string) string {
 	switch class {
 	case "counter":
 		return fmt.Sprintf("%s %s %d", g.pick("incr", "incr", "incr", "decr"), g.recordKey, 1+g.IntN(99))

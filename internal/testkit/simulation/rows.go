@@ -13,8 +13,8 @@ import (
 )
 
 // newSimStore returns the store through which a new process accesses the simulated database db.
-func newSimStore(db *database, partition uint64) *simStore {
-	d := &simStore{database: db, partitionSize: partition}
+func newSimStore(db *database, partitionSize uint64) *simStore {
+	d := &simStore{database: db, partitionSize: partitionSize}
 	d.Reader = func(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
 		t, err := d.readCached(ctx)
 		if err != nil {

@@ -17,9 +17,9 @@ const shrinkAttempts = 3
 
 // Shrink minimizes a failing schedule within timeLimit. It returns a subset of steps that violates the same guarantee
 // as originalErr, and the subset's error.
-func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Duration) ([]Step, error) {
+func Shrink(t *testing.T, seed uint64, steps []Step, originalErr error, timeLimit time.Duration) ([]Step, error) {
 	t.Helper()
-	last, begun := first, time.Now()
+	last, begun := originalErr, time.Now()
 	start := 0 // the initial "configure" steps are always kept
 	for start < len(steps) && steps[start].Words[0] == "configure" {
 		start++
@@ -27,10 +27,10 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	rest := shrink.MinimizeSteps(steps[start:], func(some []Step) bool {
 		some = slices.Concat(steps[:start], some)
 		for range shrinkAttempts {
-			if time.Since(begun) > within {
+			if time.Since(begun) > timeLimit {
 				return false
 			}
-			if err := Run(t, seed, some, slog.New(slog.DiscardHandler)); brokenPromise(err) == brokenPromise(first) {
+			if err := Run(t, seed, some, slog.New(slog.DiscardHandler)); violatedGuarantee(err) == violatedGuarantee(originalErr) {
 				last = err
 				return true
 			}
@@ -40,9 +40,9 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	return slices.Concat(steps[:start], rest), last
 }
 
-// brokenPromise returns the name of the guarantee that err reports as violated, or "".
-func brokenPromise(err error) string {
-	if b := (*audit.BrokenPromise)(nil); errors.As(err, &b) {
+// violatedGuarantee returns the name of the guarantee that err reports as violated, or "".
+func violatedGuarantee(err error) string {
+	if b := (*audit.GuaranteeViolation)(nil); errors.As(err, &b) {
 		return b.Promise
 	}
 	return ""

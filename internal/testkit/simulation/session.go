@@ -171,8 +171,8 @@ func (s *writerSession) WasCommitted(e *region.Entry, head store.LogHead) (bool,
 // EnableReads implements writer.Session.
 func (s *writerSession) EnableReads() {
 	if s.readableSessionNumber == 0 {
-		s.store.numReadableSessions++
-		s.readableSessionNumber = s.store.numReadableSessions
+		s.store.numSessionsWithReadsEnabled++
+		s.readableSessionNumber = s.store.numSessionsWithReadsEnabled
 	}
 	s.advanceLogHead(s.logHead)
 }

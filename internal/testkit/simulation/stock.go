@@ -29,7 +29,7 @@ func (w *World) runStockCommand(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
 		w.stockMayBeFrozen, w.machine(at).stockFrozenAt = true, time.Now()
-		w.recorder.pendingRequests.Go(func() { w.sendUnrecorded(at, request.Request{Method: "POST", Path: "/freeze"}) })
+		w.recorder.pendingRequests.Go(func() { w.sendWithoutRecording(at, request.Request{Method: "POST", Path: "/freeze"}) })
 		return
 	}
 	key := words[2]
@@ -41,25 +41,25 @@ func (w *World) runStockCommand(words []string) {
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.elapsedNanos())}
 	case "drop":
-		whole := len(w.lostLogs)+len(w.forceRemovedRegions) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
-		w.recorder.pendingRequests.Go(func() { w.releaseOrDropFrozenStock(at, key, whole) })
+		noSalesLost := len(w.lostLogs)+len(w.forceRemovedRegions) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRegionRemoval()
+		w.recorder.pendingRequests.Go(func() { w.releaseOrDropFrozenStock(at, key, noSalesLost) })
 		return
 	}
 	w.recorder.pendingRequests.Go(func() { w.sendStockWrite(at, ask, s.BeginWrite(what == "add", n)) })
 }
 
 // releaseOrDropFrozenStock puts a stock's frozen units back on sale if noSalesLost is true. Otherwise it discards them.
-func (w *World) releaseOrDropFrozenStock(at, key string, whole bool) {
+func (w *World) releaseOrDropFrozenStock(at, key string, noSalesLost bool) {
 	var l audit.StockLevel
-	if whole {
+	if noSalesLost {
 		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, no units go back on sale
 	}
-	w.sendUnrecorded(at, newStockRequest("/release/"+key, l.FrozenUnits))
+	w.sendWithoutRecording(at, newStockRequest("/release/"+key, l.FrozenUnits))
 }
 
-// hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
+// hasUnfinishedRegionRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
 // sales may exist only on its own disks.
-func (w *World) hasUnfinishedRemoval() bool {
+func (w *World) hasUnfinishedRegionRemoval() bool {
 	names := parseTopologyArgs(w.latestTopologyArgs).RegionNames()
 	for name, m := range w.machines {
 		if m.voteFile == nil && !m.decommissioned && !slices.Contains(names, name) {
@@ -76,12 +76,12 @@ func newStockRequest(path string, n int64) request.Request {
 // sendStockWrite sends req to the given region and passes the outcome to finish: Durable for status 200, Unknown for
 // 504 or no response, and Refused otherwise.
 func (w *World) sendStockWrite(at string, req request.Request, finish func(audit.WriteOutcome)) {
-	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.sendUnrecorded(at, req)])
+	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.sendWithoutRecording(at, req)])
 }
 
 // permitOverselling disables the overselling check for each stock whose sales an undetectable restore will roll back.
-func (w *World) permitOverselling(m *machine, how string) {
-	if m.detectsRestore(how) {
+func (w *World) permitOverselling(m *machine, restoreKind string) {
+	if m.detectsRestore(restoreKind) {
 		return
 	}
 	was, is := m.backup.tables, m.database.currentTables()
@@ -124,11 +124,11 @@ func (w *World) releaseFrozenStock(key string, n int64) error {
 			break
 		}
 		if time.Since(begun) > recoveryTimeout {
-			return audit.BrokenPromisef("released", "%s remains frozen after all faults have ended: %+v", key, l)
+			return audit.GuaranteeViolationf("released", "%s remains frozen after all faults have ended: %+v", key, l)
 		}
 		var all sync.WaitGroup
 		for _, name := range w.regions() {
-			all.Go(func() { w.sendUnrecorded(name, newStockRequest("/release/"+key, n)) })
+			all.Go(func() { w.sendWithoutRecording(name, newStockRequest("/release/"+key, n)) })
 		}
 		all.Wait()
 	}
@@ -146,7 +146,7 @@ func (w *World) buyAllStock(at, key string) error {
 			return nil
 		}
 		if time.Since(begun) > recoveryTimeout {
-			return audit.BrokenPromisef("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
+			return audit.GuaranteeViolationf("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
 		}
 		w.sendStockWrite(at, newStockRequest("/stock/"+key+"/take", n), w.stockCheckers[key].BeginWrite(false, n))
 	}

@@ -22,9 +22,9 @@ type simStore struct {
 	memrows.Reader
 	partitionSize uint64 // the number of entries per log partition
 
-	processKilled       bool // whether the process was killed; database.mu guards this field and those below
-	numReadableSessions int
-	lastVisibleCommit   visibleCommit
+	processKilled               bool // whether the process was killed; database.mu guards this field and those below
+	numSessionsWithReadsEnabled int
+	lastVisibleCommit           visibleCommit
 }
 
 // visibleCommit is the last commit that the writer knows to be durable.

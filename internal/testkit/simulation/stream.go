@@ -25,14 +25,14 @@ type jetstream struct {
 
 // streamState is the content of a stream. It is replaced rather than modified, so that a backup can share it.
 type streamState struct {
-	origin              crdt.Origin
-	exists              bool
-	isBeingRefilled     bool   // whether the stream is being rebuilt from the database; peers cannot read it meanwhile
-	firstSeq            uint64 // the sequence number of the oldest retained entry
-	initialSeq          uint64 // the sequence number with which the stream was created
-	records             []region.EncodedEntry
-	personalDataResidue []byte // all personal data ever published; models trimmed entries that linger in the stream's files
-	incarnation         int    // incremented whenever the stream is recreated, destroyed or restored
+	origin                  crdt.Origin
+	exists                  bool
+	isBeingRefilled         bool   // whether the stream is being rebuilt from the database; peers cannot read it meanwhile
+	firstSeq                uint64 // the sequence number of the oldest retained entry
+	initialSeq              uint64 // the sequence number with which the stream was created
+	records                 []region.EncodedEntry
+	personalDataLeftInFiles []byte // all personal data ever published; models trimmed entries that linger in the stream's files
+	incarnation             int    // incremented whenever the stream is recreated, destroyed or restored
 }
 
 // streamCapacity is the number of entries that a stream keeps before it drops the oldest.
@@ -65,10 +65,10 @@ func (j *jetstream) updateState(do func(*streamState) error) error {
 }
 
 // stall makes the stream refuse writes for the given duration. The region can still send status reports to its peers.
-func (j *jetstream) stall(lasts time.Duration) {
+func (j *jetstream) stall(duration time.Duration) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	j.stallEnd = time.Now().Add(lasts)
+	j.stallEnd = time.Now().Add(duration)
 }
 
 func (j *jetstream) stalledUntil() time.Time {
@@ -119,7 +119,7 @@ func (l streamLog) Publish(_ context.Context, records []region.EncodedEntry) err
 			}
 			h.records = append(slices.Clip(h.records), r)
 			if bytes.Contains(r.Payload, []byte("secret")) {
-				h.personalDataResidue = slices.Concat(h.personalDataResidue, r.Payload)
+				h.personalDataLeftInFiles = slices.Concat(h.personalDataLeftInFiles, r.Payload)
 			}
 		}
 		if more := len(h.records) - streamCapacity; more > 0 {

@@ -46,8 +46,8 @@ type tables struct {
 }
 
 // newTables returns the tables of a new database, as the region's first session creates them.
-func newTables(name string, by uuid.UUID, identity int) *tables {
-	t := (&tables{lastWriterID: by, databaseInstanceID: identity, rollbackSuspicion: region.SuspectEmptyDatabase, world: region.World{Digest: "none"}}).clone()
+func newTables(name string, by uuid.UUID, instanceID int) *tables {
+	t := (&tables{lastWriterID: by, databaseInstanceID: instanceID, rollbackSuspicion: region.SuspectEmptyDatabase, world: region.World{Digest: "none"}}).clone()
 	t.logHead.Origin = crdt.Origin{Region: name, Epoch: 1}
 	return t
 }
@@ -120,7 +120,7 @@ func (t *tables) loadReadSet(rows *state.Rows) {
 
 // captureChanges returns a function that applies a commit's changes to the tables. It copies the changes first, because
 // the writer reuses rows. Update the log positions before calling the returned function.
-func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) {
+func captureChanges(rows *state.Rows, ledgerDelta *state.LedgerDelta) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.NewestAppliedFormat
 	once := map[string]state.StoredResult{}
 	for key, cell := range rows.Idempotency {
@@ -129,10 +129,10 @@ func captureChanges(rows *state.Rows, account *state.LedgerDelta) func(*tables) 
 		}
 	}
 	tallies := map[state.LedgerKey]state.EventCounts{}
-	for ledgerKey, tally := range account.EventCounts {
+	for ledgerKey, tally := range ledgerDelta.EventCounts {
 		tallies[ledgerKey] = *tally
 	}
-	conflicts, drop := slices.Clone(account.Conflicts), account.DeleteAllConflicts
+	conflicts, drop := slices.Clone(ledgerDelta.Conflicts), ledgerDelta.DeleteAllConflicts
 	return func(t *tables) {
 		if t.conflicts = slices.Concat(t.conflicts, conflicts); drop {
 			t.conflicts = nil

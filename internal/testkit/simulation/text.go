@@ -50,7 +50,7 @@ func (c *client) buildEdit(q *clientRequest, now int64) {
 
 // rememberText saves the text from a response as the base of the client's next edit. It also accepts status 409, which
 // rejects an edit of a garbage-collected version and carries the current text.
-func (c *client) rememberText(q clientRequest, status int, body []byte, asked int64) {
+func (c *client) rememberText(q clientRequest, status int, body []byte, requestedAt int64) {
 	if status != http.StatusOK && status != http.StatusConflict {
 		return
 	}
@@ -58,5 +58,5 @@ func (c *client) rememberText(q clientRequest, status int, body []byte, asked in
 	if err != nil {
 		panic(err)
 	}
-	c.lastSeenTexts[q.key] = textVersion{shown, asked}
+	c.lastSeenTexts[q.key] = textVersion{shown, requestedAt}
 }

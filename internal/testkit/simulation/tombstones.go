@@ -22,7 +22,7 @@ func (w *World) maxExpirySkew() time.Duration {
 	if w.maxSkew+w.maxRTT == 0 {
 		return time.Millisecond // no skew or latency was injected, so every region's clock is exact
 	}
-	return audit.UsualClockSkew + 3*w.maxSkew + w.maxRTT
+	return audit.DefaultMaxClockSkew + 3*w.maxSkew + w.maxRTT
 }
 
 // farFutureThreshold is the longest that the final checks wait for a future timestamp or expiry to pass. Tombstones and
@@ -50,11 +50,11 @@ func (w *World) checkNoTombstones(before time.Time) error {
 		parts := t.rows.LifecycleRows()
 		for _, part := range parts {
 			ahead := func(p state.Row) bool {
-				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.LifecycleRowName, p.Register).Stamp > crdt.StampAt(before)
+				return p.Class == part.Class && p.Key == part.Key && state.TombstoneMetaOf(p.LifecycleRowName, p.Register).Stamp > crdt.StampAt(before)
 			}
 			lasts := memrows.IsExpiryRow(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
-				return audit.BrokenPromisef("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
+				return audit.GuaranteeViolationf("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.LifecycleRowName, part.Register)
 			}
 		}
 	}

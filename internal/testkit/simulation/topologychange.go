@@ -9,10 +9,10 @@ import (
 )
 
 // changeTopology edits topology.yaml and rolls it out to one voter at a time. It usually repairs all faults first.
-func (g *electionGenerator) changeTopology() {
+func (g *electionScheduleGenerator) changeTopology() {
 	was := g.voters()
-	well := g.chanceInTen(6)
-	if well {
+	healthy := g.chanceInTen(6)
+	if healthy {
 		g.addStep("heal")
 		g.repairRandomVoters(10)
 		g.pauseRandomly(100, 3000, 8000)
@@ -27,7 +27,7 @@ func (g *electionGenerator) changeTopology() {
 	case kind < 5 && len(g.regions) < 5:
 		g.addRegion()
 	case kind < 7 && len(g.regions) > 1:
-		g.removeRegion(well)
+		g.removeRegion(healthy)
 		if len(g.regions) > 2 && g.chanceInTen(3) {
 			g.removeRegion(true)
 		}
@@ -52,15 +52,15 @@ func (g *electionGenerator) changeTopology() {
 
 // deployTopology gives the current topology.yaml to the named region or witness. The command "configure" restarts the
 // process, and "change" reloads the file. A process that is not running is started.
-func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
-	if !runs {
-		verb = "configure"
+func (g *electionScheduleGenerator) deployTopology(name, command string, isRunning bool) {
+	if !isRunning {
+		command = "configure"
 	}
-	g.addStep("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
+	g.addStep("%s %s %s", command, name, strings.Join(g.topologyArgs, " "))
 }
 
 // reassignShards changes which regions own the shards of handles (unique names) in topology.yaml.
-func (g *electionGenerator) reassignShards() {
+func (g *electionScheduleGenerator) reassignShards() {
 	owners := strings.Split(g.topologyArgs[1], ",")
 	g.topologyArgs[1] = strings.Join(append(owners[1:], owners[0]), ",")
 	if g.chanceInTen(3) {
@@ -69,7 +69,7 @@ func (g *electionGenerator) reassignShards() {
 }
 
 // addRegion adds a new or previously removed region to topology.yaml.
-func (g *electionGenerator) addRegion() {
+func (g *electionScheduleGenerator) addRegion() {
 	i := slices.IndexFunc(g.allRegions, func(name string) bool { return !slices.Contains(g.regions, name) })
 	g.regions = append(slices.Clone(g.regions), g.allRegions[i])
 	g.topologyArgs[0] = strings.Join(g.regions, ",")
@@ -80,20 +80,20 @@ func (g *electionGenerator) addRegion() {
 
 // removeRegion removes a random region from topology.yaml. The region is decommissioned, or force-removed while it is
 // dead or partitioned.
-func (g *electionGenerator) removeRegion(well bool) {
+func (g *electionScheduleGenerator) removeRegion(healthy bool) {
 	i := g.IntN(len(g.regions))
 	gone := g.regions[i]
 	g.regions = slices.Delete(slices.Clone(g.regions), i, i+1)
 	g.topologyArgs[0] = strings.Join(g.regions, ",")
 	g.topologyArgs[1] = g.topologyArgs[0]
-	if !well && gone == g.victim && g.chanceInTen(5) {
+	if !healthy && gone == g.victimRegion && g.chanceInTen(5) {
 		g.addStep("%s %s", g.pick("kill", "destroy", "partition"), gone)
 		g.pauseRandomly(100, 4000)
 		g.topologyArgs[4] = fmt.Sprint(g.nextID) // raising the topology's generation number force-removes the omitted region
 	}
 }
 
-func (g *electionGenerator) toggleWitness() {
+func (g *electionScheduleGenerator) toggleWitness() {
 	if g.hasWitness() {
 		g.topologyArgs = g.topologyArgs[:5]
 	} else {

@@ -9,11 +9,11 @@ import (
 
 // detectsRestore reports whether the region can detect a restore without its peers. It always detects a restored dump.
 // It detects restored database files if its NATS stream is ahead of them.
-func (m *machine) detectsRestore(how string) bool {
+func (m *machine) detectsRestore(restoreKind string) bool {
 	h, _ := m.stream.snapshot()
 	was := m.backup.tables.logHead
 	shows := h.origin.Epoch > was.Origin.Epoch || h.origin == was.Origin && h.nextSeq() > was.Seq+1
-	return how == "dump" || how == "database" && shows
+	return restoreKind == "dump" || restoreKind == "database" && shows
 }
 
 // noteAppliedVector records what the database has applied, before it is replaced.
@@ -26,10 +26,10 @@ func (m *machine) noteAppliedVector() {
 
 // restoredTables returns a copy of the backup's tables. For an undetectable restore, the copy also records which
 // entries were rolled back, for the checks.
-func (m *machine) restoredTables(how string) *tables {
+func (m *machine) restoredTables(restoreKind string) *tables {
 	m.noteAppliedVector()
 	t := m.backup.tables.clone()
-	if !m.detectsRestore(how) && t.syncedWithPeer {
+	if !m.detectsRestore(restoreKind) && t.syncedWithPeer {
 		t.appliedBeforeRollback = m.appliedByPreviousDatabases
 	}
 	return t

@@ -78,11 +78,11 @@ func AnonymousClientTLS(t testing.TB, world *topology.Topology) *tls.Config {
 
 // ClientTLS returns the TLS configuration of a client with the given identity. Its certificate is read from issuerDir,
 // or created there. The client presents it even if the server does not trust the issuer.
-func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Identity) *tls.Config {
+func ClientTLS(t testing.TB, world *topology.Topology, issuerDir string, h trust.Identity) *tls.Config {
 	t.Helper()
-	file := trust.CertificateFile(issuer, h)
+	file := trust.CertificateFile(issuerDir, h)
 	if _, err := os.Stat(file); err != nil {
-		if err := trust.IssueCertificate(issuer, h, nil, time.Hour); err != nil {
+		if err := trust.IssueCertificate(issuerDir, h, nil, time.Hour); err != nil {
 			t.Fatal(err)
 		}
 	}
