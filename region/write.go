@@ -121,7 +121,7 @@ func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
 	return terms
 }
 
-// Outcome classifies the result of a write. Only Done and HandleClaimed can have changed any state.
+// Outcome classifies the result of a write. Only Done and HandleClaimed (a successful claim) can have changed state.
 type Outcome uint8
 
 const (

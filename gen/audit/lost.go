@@ -17,7 +17,7 @@ import (
 // permits that.
 type LostWrite struct {
 	history.Record
-	AgeAtLoss time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
+	AgeAtLoss time.Duration `json:"age_ns"` // how long the region kept responding to clients after it acknowledged this write
 }
 
 // findLastSurvivingSeqs returns the last surviving entry of each log that a disk loss may have truncated.

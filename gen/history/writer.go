@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// The names of the files in the folder of a history.
+// These files make up a history, which is the recording of a load test.
 const (
 	HistoryFile = "history.jsonl"
 	LatencyFile = "latency.hlog"

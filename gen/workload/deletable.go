@@ -58,9 +58,9 @@ func (w *Workload) keyRotationCount(i uint64) uint64 {
 	return i / w.cfg.OpsPerKeyRotation
 }
 
-// addDeletionOrExpiry randomly turns the write op into a deletion, or adds an expiry or an If-Match condition to it.
+// mixDeletionsIntoOp randomly turns the write op into a deletion, or adds an expiry or an If-Match condition to it.
 // The record's deletion mode determines which of these are possible.
-func (w *Workload) addDeletionOrExpiry(f deletionMode, rank uint64, op *Op) {
+func (w *Workload) mixDeletionsIntoOp(f deletionMode, rank uint64, op *Op) {
 	if f == neverDeleted {
 		return
 	}

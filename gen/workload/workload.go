@@ -101,7 +101,7 @@ func (w *Workload) OpAt(i uint64) Op {
 	}
 	w.scratchOp = op
 	class.funcs().fillRandomWrite(w, &w.scratchOp)
-	w.addDeletionOrExpiry(family, rank, &w.scratchOp)
+	w.mixDeletionsIntoOp(family, rank, &w.scratchOp)
 	return w.scratchOp
 }
 

@@ -40,7 +40,7 @@ type Election struct {
 	voteRevision           int64                   // revision of the stored vote; 0 if the vote must be read from the store again
 	nextVoteSaveAt         time.Time               // earliest time for another attempt after a failed save
 	voteLost               bool                    // the database has no vote, or an outdated one
-	dbRollbacksHandled     uint64                  // number of database rollbacks after which the Paxos vote has been discarded
+	dbRollbacksHandled     uint64                  // how many restores of the database this process has handled, each by discarding its Paxos vote
 	ballot                 region.Ballot           // ballot that this process is running as a proposer; zero if there is none
 	proposal               *region.Proposal        // value that this process proposes in its current ballot; nil until a quorum has promised
 	nextBallotAt           time.Time               // earliest time at which this process may start another ballot

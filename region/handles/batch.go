@@ -21,7 +21,7 @@ func (h *Handles) CommitBatch(ctx context.Context, batch region.Write, peers Ack
 	if older := h.deps.Positions.PeersWithoutFeature(region.ReadsFormat(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
-	if !h.deps.Positions.CanResolveReservations() { // refuse early: reservations that this region could neither commit nor abort would block the handles
+	if !h.deps.Positions.CanResolveReservations() { // A reserved name stays blocked until this region commits or aborts the batch.
 		return region.Result{}, &UnavailableError{"this region cannot commit decisions now"}
 	}
 	for id, since := h.batches.newID(h.cfg.Region), time.Now(); ; {
@@ -109,7 +109,7 @@ func (h *Handles) abortReservations(ctx context.Context, names []*handleInBatch)
 }
 
 // waitReplicated waits until the batch's log entry can survive the loss of a region. It then waits briefly for the
-// handles' owners to apply the entry. That wait may time out, because an owner can ask for the outcome later.
+// handles' owners to apply the entry. A timeout of that second wait is harmless: an owner can ask for the outcome.
 func (h *Handles) waitReplicated(ctx context.Context, entry region.Position, names []*handleInBatch, peers AckOptions) error {
 	if err := h.policy().waitDurable(ctx, entry, peers); err != nil {
 		return err

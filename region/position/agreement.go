@@ -18,7 +18,7 @@ type membershipState struct {
 	changedAt               time.Time
 	previousWorld           region.World // the membership before the last change, or zero if there was none
 	mayLackClaimsOrReleases bool         // whether handle claims or releases made under another topology.yaml may be missing here
-	handoverCatchUpTarget   crdt.Vector  // log positions to apply to get the missing handle claims; nil until enough peers have reported
+	handoverCatchUpTarget   crdt.Vector  // the log positions that cover all claims made under the previous membership, or nil if unknown yet
 }
 
 // World returns the membership in this region's topology.yaml.

@@ -49,8 +49,8 @@ func (v View) WhyMergeStalled() string {
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.monotonicNow.Sub(v.stall.firstFailureAt).Round(time.Second), v.stall.err)
 }
 
-// mostPeersHealthy reports whether most reporting peers are ready, and have merged the entries that fail here. One peer
-// is not enough: the author of a bad entry always has it, and would end up with every region's clients.
+// mostPeersHealthy reports whether most reporting peers are ready, and have merged the entries that fail here. Only
+// then may this region stop serving. Otherwise one bad entry could stop every region except its author.
 func (v View) mostPeersHealthy() bool {
 	healthy := v.peersWhere(func(p *peer) bool {
 		return v.isReporting(p) && p.lastReport.Ready && !p.lastReport.ApplyStalled && v.stall.resolvedBy(p.lastReport.Stored, p.lastReport.Applied)

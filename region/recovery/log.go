@@ -35,7 +35,7 @@ type LogMachine struct {
 	verifiedSessions []uuid.UUID
 	// progressAtLastSessionClose holds the database's epoch and commit count when the previous session closed. A lower count after
 	// reconnecting reveals a rollback.
-	progressAtLastSessionClose DatabaseProgress
+	progressAtLastSessionClose CommitPosition
 	// commitCountDropReason describes a drop in the database's commit count between two sessions, or is "". It is remembered until
 	// a new epoch begins, because later commits raise the count again and would hide the rollback.
 	commitCountDropReason string
@@ -156,8 +156,9 @@ func nextSyncedFlag(in LogInput) bool {
 	return (in.CaughtUp || in.StoredFlags.Synced) && !in.RegionLeaving && !in.Rejoined()
 }
 
-// newEpochIfSyncStateChanged runs before a write. An epoch's number encodes whether the region had caught up with its
-// peers, so a change of that state needs a new epoch. The state is saved first, so that it survives a crash.
+// newEpochIfSyncStateChanged runs before each append. The epoch number of a log encodes whether the region had caught
+// up with its peers, so a change of that state needs a new log. Flags.Synced is stored before the append, for a
+// restart.
 func newEpochIfSyncStateChanged(in LogInput) WriterActions {
 	a := WriterActions{Flags: in.StoredFlags, MarkEpochUnsynced: !in.CaughtUp && !in.StoredFlags.Synced}
 	a.Flags.Synced = in.StoredFlags.Synced || !in.DiskFull && nextSyncedFlag(in)

@@ -31,7 +31,7 @@ type LogInput struct {
 	StoredFlags PersistedFlags // the recovery flags that are currently stored in the database
 
 	Session, LastWriterSession uuid.UUID // the current database session, and the session that last committed before it
-	Progress                   DatabaseProgress
+	Progress                   CommitPosition
 	UnsyncedEpoch              bool // whether the current epoch began before the region had caught up with its peers
 
 	RegionLeaving bool // whether topology.yaml no longer lists the region
@@ -68,8 +68,8 @@ type PersistedFlags struct {
 	Synced bool
 }
 
-// DatabaseProgress identifies how far a database has advanced. Both numbers only grow, unless the database is rolled back.
-type DatabaseProgress struct {
+// CommitPosition identifies how far a database has advanced. Both numbers only grow, unless the database is rolled back.
+type CommitPosition struct {
 	Epoch       uint32
 	CommitCount int64
 }

@@ -130,10 +130,10 @@ func TestLog_IsSafeInEveryReachableState(t *testing.T) {
 func TestLog_AReconnectionKeepsOnlyAnUntouchedDatabaseVerified(t *testing.T) {
 	own, other := uuid.UUID{1}, uuid.UUID{2}
 	verified, _ := process{}.step(recovery.LogInput{Event: recovery.EpochBegun, Session: own})
-	verified, _ = verified.step(recovery.LogInput{Event: recovery.SessionClosed, Progress: recovery.DatabaseProgress{Epoch: 7, CommitCount: 10}})
+	verified, _ = verified.step(recovery.LogInput{Event: recovery.SessionClosed, Progress: recovery.CommitPosition{Epoch: 7, CommitCount: 10}})
 	reopen := func(p process, lastWriter uuid.UUID, commits int64, moved string) process {
 		p, _ = p.step(recovery.LogInput{
-			Event: recovery.SessionOpened, LastWriterSession: lastWriter, Progress: recovery.DatabaseProgress{CommitCount: commits}, Rollback: recovery.Rollback{Reason: moved},
+			Event: recovery.SessionOpened, LastWriterSession: lastWriter, Progress: recovery.CommitPosition{CommitCount: commits}, Rollback: recovery.Rollback{Reason: moved},
 		})
 		return p
 	}

@@ -18,7 +18,7 @@ func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position
 	head, members := s.Head(), s.Membership().Regions
 	return recovery.LogInput{
 		Event: event, StoredFlags: storedRecoveryFlags(s), Session: s.ID(), LastWriterSession: s.PreviousSessionID(),
-		Progress: recovery.DatabaseProgress{Epoch: head.Origin.Epoch, CommitCount: head.CommitCount}, UnsyncedEpoch: head.Origin.Unsynced(),
+		Progress: recovery.CommitPosition{Epoch: head.Origin.Epoch, CommitCount: head.CommitCount}, UnsyncedEpoch: head.Origin.Unsynced(),
 		RegionLeaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
 		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.DatabaseMismatchReason()},
 	}

@@ -131,7 +131,7 @@ func (n *network) forward(l *link, from, to net.Conn) {
 	}
 }
 
-// listener is a process's HTTP port.
+// listener is the simulated network listener on which a process accepts HTTP connections.
 type listener struct{ *process }
 
 // Accept implements net.Listener.
