@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/goccy/go-yaml"
 
@@ -27,8 +28,9 @@ func Parse(path string, content []byte) (*Topology, error) {
 	}
 	t := &Topology{}
 	if err := decode(text, t); err != nil {
-		// Omit the source excerpt, which may contain a password.
-		return nil, fmt.Errorf("parse %s: %s", path, yaml.FormatError(err, false, false))
+		// Omit the source excerpt, which may contain a password, and Go's field names, which differ from the keys.
+		reason := regexp.MustCompile(`Go struct field \S+`).ReplaceAllString(yaml.FormatError(err, false, false), "a setting")
+		return nil, fmt.Errorf("parse %s: %s", path, reason)
 	}
 	if t.Validate() != nil { // Apply defaults only if the file is incomplete without them.
 		t, err = decodeWithDefaults(text)

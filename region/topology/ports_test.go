@@ -62,7 +62,7 @@ func TestLoad_KeepsPortsInRange(t *testing.T) {
 	for text, want := range map[string]string{
 		"ports: 44404": "ports is 44404, want -4200 to 44403",
 		"ports: -4201": "ports is -4201, want -4200 to 44403",
-		"ports: many":  "Topology.PortOffset of type int",
+		"ports: many":  "a setting of type int",
 	} {
 		if _, err := topology.Load(write(t, short+text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
