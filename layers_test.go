@@ -30,7 +30,7 @@ var owners = map[string][]string{
 var layers = [][]string{
 	{"crdt", "internal/format"},
 	{
-		"internal/build", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/poll", "internal/progress",
+		"internal/build", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
 		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
 	},
 	{"region", "internal/probe"},

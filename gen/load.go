@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -85,11 +86,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 // preconnect opens TLS connections before the measurement starts, because a running application would already have them.
 func (l *Load) preconnect() {
 	const each, within = 32, time.Second
-	var places sync.WaitGroup
-	for _, c := range l.clients {
-		places.Go(func() { c.Preconnect(min(each, l.cfg.MaxInFlight), time.Now().Add(within)) })
-	}
-	places.Wait()
+	parallel.ForEach(l.clients, func(_ int, c *client.Client) { c.Preconnect(min(each, l.cfg.MaxInFlight), time.Now().Add(within)) })
 }
 
 // startMonitoring runs the progress bar and the lag sampler until stop is called. Both outlive ctx, to cover the wait

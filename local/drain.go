@@ -9,11 +9,11 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/local/stack"
@@ -182,11 +182,9 @@ func (s routerStatus) forRegion(region string) (found regionStatus) {
 // broadcast sends a request to all routers concurrently, and returns each router's response and error.
 func (r routerSet) broadcast(ctx context.Context, method, path string) ([]routerStatus, []error) {
 	responses, errs := make([]routerStatus, len(r.regions)), make([]error, len(r.regions))
-	var asking sync.WaitGroup
-	for i, region := range r.regions {
-		asking.Go(func() { responses[i], errs[i] = callRouter(ctx, r.client, region, method, path) })
-	}
-	asking.Wait()
+	parallel.ForEach(r.regions, func(i int, region topology.Region) {
+		responses[i], errs[i] = callRouter(ctx, r.client, region, method, path)
+	})
 	return responses, errs
 }
 

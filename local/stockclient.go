@@ -93,10 +93,8 @@ func (s *stockClient) listFrozenStocks(ctx context.Context) ([]stockRow, error) 
 	for _, prefix := range slices.Sorted(maps.Keys(s.topo.Pins.Overlapping(""))) {
 		err = errors.Join(err, s.collectFrozenStocks(ctx, prefix, found))
 	}
-	rows := make([]stockRow, 0, len(found))
-	for _, key := range slices.Sorted(maps.Keys(found)) {
-		rows = append(rows, found[key])
-	}
+	rows := slices.AppendSeq([]stockRow{}, maps.Values(found))
+	slices.SortFunc(rows, func(a, b stockRow) int { return cmp.Compare(a.Key, b.Key) })
 	return rows, err
 }
 

@@ -51,9 +51,8 @@ type metrics struct {
 }
 
 func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
-	factory := promauto.With(reg)
 	histogram := func(name string, from float64, help string) prometheus.Histogram {
-		return factory.NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: prometheus.ExponentialBuckets(from, 2, 16)})
+		return promauto.With(reg).NewHistogram(prometheus.HistogramOpts{Name: name, Help: help, Buckets: prometheus.ExponentialBuckets(from, 2, 16)})
 	}
 	m := &metrics{
 		latency: histogram("pangea_router_request_duration_seconds", 0.0005,
@@ -64,34 +63,25 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 			"Time from the moment the router stopped sending to its current region to the first response from another region. It includes waiting for a client."),
 		recoveryTime: histogram("pangea_router_return_seconds", 0.001,
 			"Time from a lost region's first passed health check until it counted as ready: the cost of hysteresis."),
-		openFeeds:        factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
+		openFeeds:        metric.Gauge(reg, "pangea_router_watchers", "Clients that are connected to GET /changes."),
 		reroutesByReason: map[string]prometheus.Counter{},
 	}
-	moves := factory.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_router_moves_total", Help: "Moves of all clients to another region, or to none.",
-	}, []string{"kind"})
+	moves := metric.CounterVec(reg, "pangea_router_moves_total", "Moves of all clients to another region, or to none.", "kind")
 	for _, kind := range []string{rerouteFailover, rerouteFailback, rerouteAborted, rerouteForDrain, rerouteToCloserRegion, rerouteAfterOutage, rerouteAtStartup} {
 		m.reroutesByReason[kind] = moves.WithLabelValues(kind)
 	}
-	repeats := factory.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_router_repeats_total", Help: "Requests sent to another region, by how the attempt before ended.",
-	}, []string{"reason"})
+	repeats := metric.CounterVec(reg, "pangea_router_repeats_total", "Requests sent to another region, by how the attempt before ended.", "reason")
 	for o := outcomeNotSent; o <= outcomeConnBroken; o++ {
 		m.retries[o] = repeats.WithLabelValues(o.String())
 	}
-	m.registerPerRegion(factory, regions)
+	m.registerPerRegion(reg, regions)
 	return m
 }
 
-func (m *metrics) registerPerRegion(factory promauto.Factory, regions []*region) {
-	target := []string{"target"}
-	checks := factory.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "pangea_router_check_duration_seconds", Help: "Duration of a region's health checks, including failed ones.",
-		Buckets: prometheus.ExponentialBuckets(0.0005, 2, 12),
-	}, target)
-	requests := factory.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_router_requests_total", Help: "Responses, by serving region and status class.",
-	}, []string{"target", "status"})
+func (m *metrics) registerPerRegion(reg prometheus.Registerer, regions []*region) {
+	checks := metric.HistogramVec(reg, "pangea_router_check_duration_seconds", "Duration of a region's health checks, including failed ones.",
+		prometheus.ExponentialBuckets(0.0005, 2, 12), "target")
+	requests := metric.CounterVec(reg, "pangea_router_requests_total", "Responses, by serving region and status class.", "target", "status")
 	countersFor := func(name string) (row [numStatusClasses]prometheus.Counter) {
 		for class, status := range []string{"gone", "1xx", "2xx", "3xx", "4xx", "5xx"} {
 			row[class] = requests.WithLabelValues(name, status)

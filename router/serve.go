@@ -10,6 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/internal/parallel"
 )
 
 // Run serves clients on the listener until ctx ends, without topology reloads.
@@ -107,21 +108,13 @@ func (r *Router) unref() {
 }
 
 func (r *Router) checkAllRegions(ctx context.Context) {
-	var checks sync.WaitGroup
-	for _, p := range r.checkers {
-		checks.Go(func() { p.check(ctx) })
-	}
-	checks.Wait()
+	parallel.ForEach(r.checkers, func(_ int, p *healthChecker) { p.check(ctx) })
 }
 
 // runCheckers runs the health checks until ctx ends, and then closes the connections to the regions.
 func (r *Router) runCheckers(ctx context.Context) {
 	defer r.table.close()
-	var watchers sync.WaitGroup
-	defer watchers.Wait()
-	for _, p := range r.checkers {
-		watchers.Go(func() { p.run(ctx) })
-	}
+	parallel.ForEach(r.checkers, func(_ int, p *healthChecker) { p.run(ctx) })
 }
 
 // serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.

@@ -34,21 +34,17 @@ status, verify, drain, erase, stock, cert and world show act on the world deploy
 // commandForExecutableName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
 // these names in .pangea/bin, and starts the stack's processes through them.
 func commandForExecutableName(name string) *cli.Command {
-	switch name {
-	case "region":
-		return region.New()
-	case "router":
-		return router.New()
-	case "witness":
-		return witness.New()
-	case "gen":
-		return gen.New()
-	case "chaos":
-		return chaos.New()
-	case "toxiproxy-server":
-		return toxiproxy.New()
-	case "lab":
-		return lab.Command()
+	programs := map[string]func() *cli.Command{
+		"region":           region.New,
+		"router":           router.New,
+		"witness":          witness.New,
+		"gen":              gen.New,
+		"chaos":            chaos.New,
+		"toxiproxy-server": toxiproxy.New,
+		"lab":              lab.Command,
+	}
+	if newCommand, ok := programs[name]; ok {
+		return newCommand()
 	}
 	return rootCommand()
 }

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/problem"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/topology"
@@ -62,11 +62,7 @@ func errorReply(region string, status int, format string, args ...any) RegionRep
 // forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
 func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 	results := make([]T, len(regions))
-	var wg sync.WaitGroup
-	for i, r := range regions {
-		wg.Go(func() { results[i] = do(r) })
-	}
-	wg.Wait()
+	parallel.ForEach(regions, func(i int, r R) { results[i] = do(r) })
 	return results
 }
 

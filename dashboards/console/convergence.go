@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -122,16 +123,13 @@ func (c *convergenceChecker) fetchDigests(ctx context.Context, responding []bool
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	at, digests, took := time.Now(), make([]*region.Digest, len(c.pollers)), make([]time.Duration, len(c.pollers))
-	var wg sync.WaitGroup
-	for i, s := range c.pollers {
-		if responding[i] {
-			wg.Go(func() {
-				if digests[i] = s.fetchDigest(ctx, ""); digests[i] != nil {
-					took[i] = time.Since(at)
-				}
-			})
+	parallel.ForEach(c.pollers, func(i int, s *regionPoller) {
+		if !responding[i] {
+			return
 		}
-	}
-	wg.Wait()
+		if digests[i] = s.fetchDigest(ctx, ""); digests[i] != nil {
+			took[i] = time.Since(at)
+		}
+	})
 	return digests, slices.Max(took)
 }

@@ -149,9 +149,7 @@ func (l *Link) setNetworkState(proxyLinks []ProxyLink) {
 func (l *Link) setBacklog(logHeads crdt.Vector, history *logHeadHistory, from, to pollResult) {
 	switch {
 	case to.err == nil:
-		for _, up := range to.status.Links {
-			l.StreamConnected = l.StreamConnected || up.Region == l.From && up.Up
-		}
+		l.StreamConnected = slices.ContainsFunc(to.status.Links, func(s region.LinkStatus) bool { return s.Region == l.From && s.Up })
 		l.UnappliedEntries = countMissingEntries(logHeads, to.vector, l.From)
 		l.UnappliedWrites = max(l.UnappliedEntries, history.estimateWritesAfter(to.vector[history.origin]))
 	case from.err == nil:

@@ -161,10 +161,7 @@ func buildFailoverReport(findings []*FailoverResult, rate float64) *report.Recor
 		returns := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.RecoveryTime.Seconds() })
 		times.Add(f.RouterPolicy, len(f.Rounds), formatSeconds(gaps.Min, gaps.Median, gaps.Max), formatSeconds(returns.Min, returns.Median, returns.Max))
 		counts.Add(f.RouterPolicy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unknown])
-		curve := report.Curve{Name: f.RouterPolicy, ShowPoints: true}
-		for i, k := range f.Rounds {
-			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.LongestResponseGap.Seconds()})
-		}
+		curve := report.NumberedCurve(f.RouterPolicy, f.Rounds, func(k FailoverRound) float64 { return k.LongestResponseGap.Seconds() })
 		chart.Curves = append(chart.Curves, curve)
 		r.AcknowledgedWrites += f.Writes
 		f.HistoryCheck.AddConsistencyRows(&kept, f.RouterPolicy)

@@ -37,10 +37,8 @@ const directEndpoint, routerEndpoint = victimRegion + " itself", "the router nea
 func readOnlyLoadConfig(w *experiment.World) gen.Config {
 	load := overwriteLoadConfig(w, 3, 800, time.Second)
 	load.Workload.ReadPercent, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
-	for _, r := range w.Topology.Regions {
-		if r.Name == victimRegion {
-			load.Targets = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
-		}
+	if r, err := w.Topology.Region(victimRegion); err == nil {
+		load.Targets = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
 	}
 	return load
 }

@@ -129,8 +129,8 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 			classes.Add(f.Fault, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.0f", a.oldestLostMillis()))
 		}
 		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
-		back.Curves = append(back.Curves, f.curveOverRounds(" serves", recoverySeconds), f.curveOverRounds(" whole", convergenceSeconds))
-		gone.Curves = append(gone.Curves, f.curveOverRounds("", oldestLostMillis))
+		back.Curves = append(back.Curves, report.NumberedCurve(f.Fault+" serves", f.Rounds, recoverySeconds), report.NumberedCurve(f.Fault+" whole", f.Rounds, convergenceSeconds))
+		gone.Curves = append(gone.Curves, report.NumberedCurve(f.Fault, f.Rounds, oldestLostMillis))
 		f.HistoryCheck.AddConsistencyRows(&properties, f.Fault)
 		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumCheckCounts("counters", "tags", "registers").NumChecked)
 		f.addAssertions(r.AssertionGroup(f.Fault + ": "))
@@ -143,14 +143,6 @@ func recoverySeconds(r DataLossRound) float64    { return r.RecoveryTime.Seconds
 func convergenceSeconds(r DataLossRound) float64 { return r.ConvergenceTime.Seconds() }
 func lostWrites(r DataLossRound) float64         { return float64(r.AckedWrites.Lost) }
 func oldestLostMillis(r DataLossRound) float64   { return r.AckedWrites.oldestLostMillis() }
-
-func (f *DataLossResult) curveOverRounds(label string, of func(DataLossRound) float64) report.Curve {
-	c := report.Curve{Name: f.Fault + label, ShowPoints: true}
-	for i, r := range f.Rounds {
-		c.Points = append(c.Points, report.XY{X: float64(i + 1), Y: of(r)})
-	}
-	return c
-}
 
 func (f *DataLossResult) addAssertions(of report.AssertionGroup) {
 	equal, n, difference := 0, len(f.Rounds), f.HistoryCheck.StateDifference

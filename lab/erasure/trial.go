@@ -21,11 +21,7 @@ func (t *experimentRun) measure(ctx context.Context) error {
 		return err
 	}
 	t.ConflictsBeforeAndAfter[0] = t.countConflictMarkers(before)
-	save, err := t.Chaos().SaveDisks([]string{restoredRegion})
-	if err != nil {
-		return err
-	}
-	if err := save.Do(ctx); err != nil {
+	if err := t.SaveDisks(ctx, restoredRegion); err != nil {
 		return err
 	}
 	if err := t.erase(ctx, t.roundWithoutFaults, t.eraseWithoutFaults); err != nil {

@@ -24,3 +24,12 @@ func HealFault(ctx context.Context, f chaos.Fault) (time.Duration, error) {
 	}
 	return time.Since(begun), nil
 }
+
+// SaveDisks makes a point-in-time copy of the region's database and stream, which a later fault can restore.
+func (w *World) SaveDisks(ctx context.Context, region string) error {
+	save, err := w.Chaos().SaveDisks([]string{region})
+	if err != nil {
+		return err
+	}
+	return save.Do(ctx)
+}

@@ -13,10 +13,7 @@ import (
 // in for clients on separate machines; if it competed with the regions for a CPU, it would measure its own scheduling
 // delay.
 func startWithPriority(cmd *exec.Cmd) (bool, error) {
-	if cmd.SysProcAttr == nil {
-		cmd.SysProcAttr = &syscall.SysProcAttr{}
-	}
-	cmd.SysProcAttr.Setsid = true // Ctrl-C must reach the child only through context cancellation
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // Ctrl-C must reach the child only through context cancellation
 	if err := cmd.Start(); err != nil {
 		return false, err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -142,11 +143,9 @@ func (w *World) checkHistory(ctx context.Context, dir string) (*HistoryCheckResu
 // inconclusive check counts as a violation.
 func (j *HistoryCheckResult) SumCheckCounts(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
-		for _, name := range names {
-			if p.Name == name {
-				sum.NumChecked, sum.NumUnknownOutcome = sum.NumChecked+p.NumChecked, sum.NumUnknownOutcome+p.NumUnknownOutcome
-				sum.NumViolations += p.NumViolations + len(p.InconclusiveChecks)
-			}
+		if slices.Contains(names, p.Name) {
+			sum.NumChecked, sum.NumUnknownOutcome = sum.NumChecked+p.NumChecked, sum.NumUnknownOutcome+p.NumUnknownOutcome
+			sum.NumViolations += p.NumViolations + len(p.InconclusiveChecks)
 		}
 	}
 	return sum

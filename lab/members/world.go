@@ -1,6 +1,7 @@
 package members
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -59,9 +60,7 @@ func latencyMatrix(w *topology.Topology) map[string]time.Duration {
 	rtt := map[string]time.Duration{}
 	for i, a := range w.RegionNames() {
 		for _, b := range w.RegionNames()[i+1:] {
-			if rtt[a+"-"+b] = w.RoundTripTime(a, b); rtt[a+"-"+b] == 0 {
-				rtt[a+"-"+b] = defaultRTT
-			}
+			rtt[a+"-"+b] = cmp.Or(w.RoundTripTime(a, b), defaultRTT)
 		}
 	}
 	return rtt

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -56,14 +56,10 @@ func (w *visibilityProber) probe(ctx context.Context) {
 	}
 	read := request.Read("counter", key)
 	read.MinVector, read.WaitSeconds = FilterByRegion(vector, w.origin).String(), int(visibilityTimeout.Seconds())
-	var reading sync.WaitGroup
-	for _, region := range w.world.Peers(w.origin) {
-		reading.Go(func() {
-			_, err := request.Do(ctx, w.http, urls[region], read)
-			if ctx.Err() == nil {
-				w.results.add(linkID{w.origin, region}, probeResult{at: acknowledged, elapsed: time.Since(acknowledged), timedOut: err != nil})
-			}
-		})
-	}
-	reading.Wait()
+	parallel.ForEach(w.world.Peers(w.origin), func(_ int, region string) {
+		_, err := request.Do(ctx, w.http, urls[region], read)
+		if ctx.Err() == nil {
+			w.results.add(linkID{w.origin, region}, probeResult{at: acknowledged, elapsed: time.Since(acknowledged), timedOut: err != nil})
+		}
+	})
 }

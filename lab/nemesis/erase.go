@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/people"
 )
@@ -99,15 +100,11 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 // writeAfterErasure writes an erased person's data to regions that have not received the erasure yet. The erasure must
 // remove that data too. Regions that may be rolled back are skipped, because their writes may legitimately survive.
 func (t *erasureLoad) writeAfterErasure(order *people.Erasure) {
-	var writing sync.WaitGroup
-	for i, c := range t.regions {
-		writing.Go(func() {
-			if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(t.regionNames[i]) {
-				t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteAfterErasure(order.Person, c), order.Person)
-			}
-		})
-	}
-	writing.Wait()
+	parallel.ForEach(t.regions, func(i int, c *client.Client) {
+		if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(t.regionNames[i]) {
+			t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteAfterErasure(order.Person, c), order.Person)
+		}
+	})
 }
 
 // checkErasures waits for each erasure to finish, and then immediately searches the regions for leftover data of that

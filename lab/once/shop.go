@@ -2,7 +2,6 @@ package once
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -127,12 +126,10 @@ func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 	case 2:
 		return s.Chaos().Partition(region, string(links.Blackhole))
 	}
-	save, err := s.Chaos().SaveDisks(region)
-	if err != nil {
+	if err := s.SaveDisks(ctx, region[0]); err != nil {
 		return chaos.Fault{}, err
 	}
-	restore, err := s.Chaos().RestoreDisks(region, i%8 == 3)
-	return restore, errors.Join(err, save.Do(ctx))
+	return s.Chaos().RestoreDisks(region, i%8 == 3)
 }
 
 // injectAndHeal injects fault, and heals it after the time given by the flag -away. It returns the total time until the

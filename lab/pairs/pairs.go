@@ -14,12 +14,12 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/report"
@@ -55,11 +55,7 @@ func runConflictingWrites(ctx context.Context, w *experiment.World, cfg conflict
 	}
 	err := wrapSend(func() {
 		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.PairCount)/cfg.PairsPerSecond*float64(time.Second)))()
-		var firing sync.WaitGroup
-		for i, run := range runs {
-			firing.Go(func() { shots[i] = run.SendPairs(ctx) })
-		}
-		firing.Wait()
+		parallel.ForEach(runs, func(i int, run *conflict.Runner) { shots[i] = run.SendPairs(ctx) })
 	})
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/search"
 )
@@ -102,22 +103,18 @@ func (p *People) keyPrefix(person int) string {
 // Write writes all data items of person concurrently, spread over regions, with ack as the X-Ack header. It returns the
 // errors of the writes that were not acknowledged.
 func (p *People) Write(person int, regions []*client.Client, ack string) error {
-	var writing sync.WaitGroup
 	errs := make([]error, len(p.items))
-	for i, t := range p.items {
+	parallel.ForEach(p.items, func(i int, t dataItem) {
 		if t.buildRequests == nil {
-			continue
+			return
 		}
-		writing.Go(func() {
-			errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.buildRequests(p.keyPrefix(person), p.marker(person, i)))
-			if errs[i] == nil && t.retainedUntilErased {
-				p.mu.Lock()
-				defer p.mu.Unlock()
-				p.acknowledgedMarkers[person*markersPerPerson+i] = true
-			}
-		})
-	}
-	writing.Wait()
+		errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.buildRequests(p.keyPrefix(person), p.marker(person, i)))
+		if errs[i] == nil && t.retainedUntilErased {
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			p.acknowledgedMarkers[person*markersPerPerson+i] = true
+		}
+	})
 	return errors.Join(errs...)
 }
 

@@ -121,16 +121,11 @@ func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 		Header: []string{"writes/s", "system", "processors ms", "p50 ms", "p99 ms", "failed"},
 	}
 	for _, rate := range typicalWriteRates {
-		cpu, p99 := c.addRateRow(&t, pangeaName, rate)
-		theirs, slow := c.addRateRow(&t, baselineName, rate)
+		cpu, p99, failed := c.addRateRow(&t, pangeaName, rate)
+		theirs, slow, _ := c.addRateRow(&t, baselineName, rate)
 		cpu, p99 = cpu/theirs, p99/slow
 		t.Add("", "ratio", fmt.Sprintf("%.2f", cpu), "", fmt.Sprintf("%.2f", p99))
-		of, failed := r.AssertionGroup(fmt.Sprintf("%.0f writes/s: ", rate)), 0
-		for _, d := range c.TypicalRateResults {
-			if d.System == pangeaName && d.Rate == rate {
-				failed += d.Failed
-			}
-		}
+		of := r.AssertionGroup(fmt.Sprintf("%.0f writes/s: ", rate))
 		of.AssertTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
 		if most := maxCostRatiosByRate[rate].cpu; most > 0 {
 			of.AssertTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
@@ -143,17 +138,17 @@ func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 }
 
 // addRateRow adds the results of the named system at rate to t. It returns the median CPU time per write and the median
-// p99, in ms.
-func (c *comparison) addRateRow(t *report.Table, name string, rate float64) (cpu, p99 float64) {
+// p99, in ms, and the number of failed writes.
+func (c *comparison) addRateRow(t *report.Table, name string, rate float64) (cpu, p99 float64, failed int) {
 	all := slices.DeleteFunc(slices.Clone(c.TypicalRateResults), func(d *fixedRateResult) bool { return d.System != name || d.Rate != rate })
 	in := func(took func(*fixedRateResult) time.Duration) trend.Summary {
 		return trend.SummariseBy(all, func(d *fixedRateResult) float64 { return 1000 * took(d).Seconds() })
 	}
-	cost, slowest, failed := trend.SummariseBy(all, (*fixedRateResult).cpuMillisPerWrite), in(func(d *fixedRateResult) time.Duration { return d.P99 }), 0
+	cost, slowest := trend.SummariseBy(all, (*fixedRateResult).cpuMillisPerWrite), in(func(d *fixedRateResult) time.Duration { return d.P99 })
 	for _, d := range all {
 		failed += d.Failed
 	}
 	half := in(func(d *fixedRateResult) time.Duration { return d.P50 })
 	t.Add(fmt.Sprintf("%.0f", rate), name, cost.FormatRange("%.2f"), half.FormatRange("%.1f"), slowest.FormatRange("%.1f"), failed)
-	return cost.Median, slowest.Median
+	return cost.Median, slowest.Median, failed
 }

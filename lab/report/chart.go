@@ -135,3 +135,12 @@ func CurveOf[T any](name string, all []T, point func(T) (x, y float64)) Curve {
 	}
 	return c
 }
+
+// NumberedCurve returns a curve with one marked point for each item, at x = 1, 2, 3 and so on.
+func NumberedCurve[T any](name string, items []T, y func(T) float64) Curve {
+	c := Curve{Name: name, ShowPoints: true}
+	for i, item := range items {
+		c.Points = append(c.Points, XY{X: float64(i + 1), Y: y(item)})
+	}
+	return c
+}

@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-
-	"golang.org/x/sync/errgroup"
+	"sync/atomic"
 
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -98,24 +98,16 @@ func connect(w *experiment.World, m *markerRegistry) (*markerSender, error) {
 
 // sendAllRequests sends one request of every kind in requestTemplates to each named endpoint, to all endpoints concurrently. It
 // returns the number of acknowledged writes.
-func (c *markerSender) sendAllRequests(stage string, kind markerKind, to ...string) (acknowledged int) {
-	var sending errgroup.Group
-	counts := make([]int, len(to))
-	for i, at := range to {
-		sending.Go(func() error {
-			for _, r := range requestTemplates() {
-				if c.send(r, Marker{Stage: stage, RequestName: r.name, SentTo: at, Kind: kind}) {
-					counts[i]++
-				}
+func (c *markerSender) sendAllRequests(stage string, kind markerKind, to ...string) int {
+	var acknowledged atomic.Int64
+	parallel.ForEach(to, func(_ int, at string) {
+		for _, r := range requestTemplates() {
+			if c.send(r, Marker{Stage: stage, RequestName: r.name, SentTo: at, Kind: kind}) {
+				acknowledged.Add(1)
 			}
-			return nil
-		})
-	}
-	_ = sending.Wait() // the goroutines never return an error
-	for _, n := range counts {
-		acknowledged += n
-	}
-	return acknowledged
+		}
+	})
+	return int(acknowledged.Load())
 }
 
 // send sends one request with new marker strings, and reports whether it was an acknowledged write. A refusal is not an

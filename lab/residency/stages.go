@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -96,11 +97,7 @@ func (t *experimentRun) destroyHomeRegion(ctx context.Context) error {
 
 // restoreHomeRegion backs up the home region, writes, and restores the backup, which loses those writes.
 func (t *experimentRun) restoreHomeRegion(ctx context.Context) error {
-	save, err := t.Chaos().SaveDisks([]string{homeRegion})
-	if err != nil {
-		return err
-	}
-	if err := save.Do(ctx); err != nil {
+	if err := t.SaveDisks(ctx, homeRegion); err != nil {
 		return err
 	}
 	from := t.clients.markers.count()
@@ -172,12 +169,8 @@ func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault,
 // writePinnedKeys sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the
 // listed ones.
 func (t *experimentRun) writePinnedKeys(skipEndpoints ...string) {
-	var to []string
-	for name := range t.clients.clientsByEndpoint {
-		if !slices.Contains(skipEndpoints, name) {
-			to = append(to, name)
-		}
-	}
+	to := slices.Collect(maps.Keys(t.clients.clientsByEndpoint))
+	to = slices.DeleteFunc(to, func(name string) bool { return slices.Contains(skipEndpoints, name) })
 	t.currentStage.AcknowledgedWrites += t.clients.sendAllRequests(t.stageName, markerPinned, to...)
 }
 

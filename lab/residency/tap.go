@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -64,15 +65,11 @@ func (t *trafficTap) accept(listener net.Listener, l topology.Link) {
 func (t *trafficTap) proxy(link string, a, b net.Conn) {
 	t.trackConns(true, a, b)
 	defer t.trackConns(false, a, b)
-	var both sync.WaitGroup
-	for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
-		both.Go(func() {
-			_, _ = io.Copy(way[0], t.markers.ScanReader(way[1], func(text []byte) { t.scanForMarkers(link, text) })) // any error just ends the connection
-			a.Close()
-			b.Close()
-		})
-	}
-	both.Wait()
+	parallel.ForEach([][2]net.Conn{{a, b}, {b, a}}, func(_ int, way [2]net.Conn) {
+		_, _ = io.Copy(way[0], t.markers.ScanReader(way[1], func(text []byte) { t.scanForMarkers(link, text) })) // any error just ends the connection
+		a.Close()
+		b.Close()
+	})
 }
 
 // trackConns registers conns, so that they are closed when the proxy shuts down. If open is false, it unregisters them.

@@ -193,10 +193,7 @@ func (c *ReadStats) addAssertions(r report.AssertionGroup) {
 func staleReadsChart(counts []*ReadStats) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {
-		curve := report.Curve{Name: string(n.Mode), ShowPoints: true}
-		for class, stale := range n.StaleByClass {
-			curve.Points = append(curve.Points, report.XY{X: float64(class + 1), Y: float64(stale)})
-		}
+		curve := report.NumberedCurve(string(n.Mode), n.StaleByClass[:], func(stale int) float64 { return float64(stale) })
 		c.Curves = append(c.Curves, curve)
 	}
 	return c

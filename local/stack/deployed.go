@@ -8,10 +8,10 @@ import (
 	"net/url"
 	"os"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
@@ -59,11 +59,7 @@ func (s *Stack) fetchRemoteStatus(ctx context.Context) []ProcessStatus {
 		return p.statusPath == routerStatusPath && s.topo.IsMultiHost() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})
 	all, read := make([]ProcessStatus, len(servers)), make([]*statusResponse, len(servers))
-	var asking sync.WaitGroup
-	for i, p := range servers {
-		asking.Go(func() { all[i], read[i] = p.fetchProcessStatus(ctx, via) })
-	}
-	asking.Wait()
+	parallel.ForEach(servers, func(i int, p statusEndpoint) { all[i], read[i] = p.fetchProcessStatus(ctx, via) })
 	byName := statusResponses{}
 	for i, p := range servers {
 		byName[p.name] = read[i]

@@ -10,9 +10,9 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"sync"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trust"
@@ -157,11 +157,7 @@ func (v *verifier) fetchDigests(ctx context.Context, path string) ([]region.Dige
 // v.regionNames.
 func fetchFromAllRegions[T any](ctx context.Context, v *verifier, path string) (responses []T, errs []error) {
 	responses, errs = make([]T, len(v.regionNames)), make([]error, len(v.regionNames))
-	var asking sync.WaitGroup
-	for i, name := range v.regionNames {
-		asking.Go(func() { errs[i] = v.fetch(ctx, name, path, &responses[i]) })
-	}
-	asking.Wait()
+	parallel.ForEach(v.regionNames, func(i int, name string) { errs[i] = v.fetch(ctx, name, path, &responses[i]) })
 	return responses, errs
 }
 

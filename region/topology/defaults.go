@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -42,16 +43,8 @@ func (t *Topology) fillDefaultRTTs() {
 
 // defaultRTT returns a typical round-trip time between the regions us, eu and ap, and 100 ms for other names.
 func defaultRTT(a, b string) time.Duration {
-	switch min(a, b) + "-" + max(a, b) {
-	case "eu-us":
-		return 80 * time.Millisecond
-	case "ap-us":
-		return 150 * time.Millisecond
-	case "ap-eu":
-		return 120 * time.Millisecond
-	default:
-		return 100 * time.Millisecond
-	}
+	known := map[string]time.Duration{"eu-us": 80 * time.Millisecond, "ap-us": 150 * time.Millisecond, "ap-eu": 120 * time.Millisecond}
+	return cmp.Or(known[min(a, b)+"-"+max(a, b)], 100*time.Millisecond)
 }
 
 // fillDefaultShardOwners distributes the shards of handles (unique names) evenly over the regions, in the order of

@@ -32,13 +32,10 @@ func (t *Topology) dropRemovedRegions() error {
 }
 
 // nextRemainingRegion returns the first region after all[i] that is not removed, wrapping around at the end.
+// At least one region must remain.
 func nextRemainingRegion(all []Region, i int) string {
-	for _, r := range slices.Concat(all[i:], all[:i]) {
-		if !r.Removed {
-			return r.Name
-		}
-	}
-	return ""
+	rotated := slices.Concat(all[i:], all[:i])
+	return rotated[slices.IndexFunc(rotated, func(r Region) bool { return !r.Removed })].Name
 }
 
 func (h *HandleSharding) reassignShards(from, to string) {

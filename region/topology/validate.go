@@ -3,6 +3,7 @@ package topology
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -52,12 +53,9 @@ func (t *Topology) validateNames() error {
 }
 
 // isValidName reports whether s can be used in proxy names, stream names and version vectors.
-func isValidName(s string) bool {
-	if s == "" || len(s) > 16 || s[0] < 'a' || s[0] > 'z' {
-		return false
-	}
-	return strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
-}
+func isValidName(s string) bool { return namePattern.MatchString(s) }
+
+var namePattern = regexp.MustCompile(`^[a-z][a-z0-9]{0,15}$`)
 
 // validateRTT checks that every pair of regions has exactly one round-trip time.
 func (t *Topology) validateRTT(knownRegions map[string]bool) error {
