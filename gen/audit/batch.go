@@ -106,7 +106,7 @@ func (s *FinalState) snapshotsByRegion() map[string]recordsSnapshot {
 	return all
 }
 
-// appliedBatchesIn returns the batches that snapshot shows as applied, judging by the unique tag that each batch adds.
+// appliedBatchesIn returns the batches that snapshot shows as applied, going by the unique tag that each batch adds.
 // It returns nil if snapshot does not include the tags.
 func (c *batchGroup) appliedBatchesIn(snapshot recordsSnapshot) map[*atomicRequest]bool {
 	receipts := snapshot[valueID{workload.Tags, c.receiptsKey, ""}]
