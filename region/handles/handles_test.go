@@ -257,7 +257,7 @@ func TestForward_ByAThirdRegion(t *testing.T) {
 
 // A request is passed on once, by a region that reaches the owner. One of an older build does not do that.
 func TestForward_ByNobodyElse(t *testing.T) {
-	older := brokenLink(t, respond("HTTP/1.1 421 Misdirected Request\r\nContent-Length: 2\r\n\r\n{}"))
+	older := brokenLink(t, respond("HTTP/1.1 421 Misdirected Request\r\nConnection: close\r\nContent-Length: 2\r\n\r\n{}"))
 	for name, toOwner := range map[string]string{"ap does not reach us": closed(t), "us does not own the handle": older} {
 		t.Run(name, func(t *testing.T) {
 			_, eu := threeRegions(t, closed(t), toOwner)
@@ -317,9 +317,9 @@ func TestForward_BrokenConnection(t *testing.T) {
 	for name, breakOff := range map[string]func(net.Conn){
 		"closed at once":                func(c net.Conn) {},
 		"closed after the request":      func(c net.Conn) { _, _ = c.Read(make([]byte, 4096)) },
-		"closed in the response's head": respond("HTTP/1.1 201 Created\r\nContent-Le"),
-		"closed in the response's body": respond("HTTP/1.1 201 Created\r\nContent-Length: 100\r\n\r\n{"),
-		"something before the owner":    respond("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy"),
+		"closed in the response's head": respond("HTTP/1.1 201 Created\r\nConnection: close\r\nContent-Le"),
+		"closed in the response's body": respond("HTTP/1.1 201 Created\r\nConnection: close\r\nContent-Length: 100\r\n\r\n{"),
+		"something before the owner":    respond("HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 4\r\n\r\nbusy"),
 		"no response":                   func(c net.Conn) { _, _ = io.Copy(io.Discard, c) },
 	} {
 		t.Run(name, func(t *testing.T) {
