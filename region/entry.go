@@ -108,6 +108,7 @@ var (
 type EncodedEntry struct {
 	Seq             uint64
 	Payload         []byte
+	MayShipLater    bool // true if the shipper may delay the entry by a few milliseconds
 	NoClientWaiting bool // true if it is known that no client waits for other regions to store the entry
 	Traced          bool // true if the entry is known to contain a write of a traced request
 }

@@ -136,48 +136,6 @@ func (s *Shipper) publishOutboxBacklog(ctx context.Context, next uint64) (uint64
 	}
 }
 
-// publishCommits publishes log entries as they are committed. It returns nil when the stream must be checked again: an
-// entry was dropped from the channel, CheckEntry was called, or Config.StreamCheckInterval has passed.
-func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspectSeq uint64, err error) {
-	check := time.NewTimer(s.cfg.StreamCheckInterval)
-	defer check.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return 0, ctx.Err()
-		case <-check.C:
-			return 0, nil
-		case suspectSeq := <-s.entryCheckRequests:
-			return suspectSeq, nil
-		case r := <-s.commits:
-			batch, missed := s.collectBatch(next, r)
-			if next, err = s.publish(ctx, next, batch); err != nil || missed {
-				return 0, err
-			}
-		}
-	}
-}
-
-// collectBatch batches the entry r with the entries queued in s.commits. The batch is consecutive and starts at the
-// sequence number next. missed reports that an entry may have been dropped from the channel, so the caller must read
-// the outbox.
-func (s *Shipper) collectBatch(next uint64, r region.EncodedEntry) (batch []region.EncodedEntry, missed bool) {
-	for size := 0; ; r = <-s.commits {
-		missed = missed || len(s.commits) >= cap(s.commits)-1
-		switch {
-		case r.Seq == next:
-			batch = append(batch, r)
-			size += len(r.Payload)
-			next++
-		case r.Seq > next, r.Seq == 0: // the writer sends Seq 0 to signal that it may have dropped commits
-			missed = true
-		}
-		if size >= maxBatchBytes || len(s.commits) == 0 {
-			return batch, missed
-		}
-	}
-}
-
 // publish appends records, whose first sequence is next, to the stream. It returns the next sequence to publish.
 func (s *Shipper) publish(ctx context.Context, next uint64, records []region.EncodedEntry) (uint64, error) {
 	if len(records) == 0 {

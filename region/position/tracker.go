@@ -20,6 +20,7 @@ type Tracker struct {
 	electionState         ElectionState // this region's election state, as sent in reports
 	lastProbe             Probe         // the last probe sent to the peers
 	reportNow             bool          // whether a change must be reported without delay
+	lastVectorWait        time.Time     // when a caller last had to wait for a version vector
 	savedPeerListOutdated bool          // whether the database's list of registered peers is outdated by a rollback
 
 	sharedState     atomic.Pointer[trackerState] // the immutable copy of the state that Views share, or nil after a change

@@ -20,9 +20,30 @@ func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 		if t.local == nil || t.local.Applied.Covers(v) {
 			return t.local != nil
 		}
+		t.recordVectorWait()
 		view := t.lockedView()
 		return t.local.Applied.Covers(view.WithoutLostEntries(v)) && !view.mayReferToUnreportedEpoch(v, since)
 	})
+}
+
+// vectorWaitTTL is how long after a wait for a version vector the region asks its peers to ship without delay.
+const vectorWaitTTL = time.Minute
+
+func (t *Tracker) awaitsEntries() bool { return time.Since(t.lastVectorWait) < vectorWaitTTL }
+
+// recordVectorWait records that a caller waits for entries of a peer. The first such wait is reported at once.
+func (t *Tracker) recordVectorWait() {
+	if !t.awaitsEntries() {
+		t.sharedState.Store(nil) // Views hold the channel that wakeWaiters replaces.
+		t.reportNow = true
+		t.wakeWaiters()
+	}
+	t.lastVectorWait = time.Now()
+}
+
+// PeerAwaitsEntries reports whether clients of a reachable peer have recently waited for a version vector.
+func (v View) PeerAwaitsEntries() bool {
+	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.lastReport.AwaitsEntries && v.reachable(p) })
 }
 
 // WaitLogEnded waits until the region has started a new epoch, and so no longer appends to the given log. It returns
@@ -110,7 +131,8 @@ func (t *Tracker) wait(ctx context.Context, done func() bool) error {
 func (t *Tracker) waitOn(ctx context.Context, signal *chan struct{}, done func() bool) error {
 	for {
 		t.mu.Lock()
-		ok, changed := done(), *signal
+		ok := done()
+		changed := *signal
 		t.mu.Unlock()
 		if ok {
 			return nil

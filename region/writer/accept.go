@@ -72,6 +72,7 @@ func (w *Writer) enqueueRequest(r *writeRequest) error {
 	r.queuedAt, r.groupCommitsAtEnqueue = time.Now(), w.groupCommitCount.Load()
 	select {
 	case w.requests <- r:
+		w.pacer.countArrival()
 		return nil
 	default:
 		return errQueueFull

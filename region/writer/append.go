@@ -74,6 +74,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 	if !g.piggybackedMerge.empty() {
 		w.recordMergeSuccess(g.piggybackedMerge, start)
 	}
+	w.pacer.expect(g.numRequests())
 	g.sendResults()
 	w.metrics.localTx.observe(len(g.writes), time.Since(start))
 	return nil

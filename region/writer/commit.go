@@ -51,7 +51,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogEntryStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
-		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced})
+		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced, MayShipLater: w.mayShipLater(e)})
 	}
 	return nil
 }
@@ -124,6 +124,18 @@ func (w *Writer) loadEntryDeps(ctx context.Context) {
 			w.recordEntryDeps(e)
 		}
 	}
+}
+
+// mayShipLater reports whether the shipper may delay e, to publish it together with later entries. Changes of stock are
+// never delayed: a sale in another region may wait for them, and the stream is the evidence that a restored database
+// lacks a sale (I18).
+func (w *Writer) mayShipLater(e *region.Entry) bool {
+	for i := range e.Events {
+		if e.Events[i].Class() == region.Stock {
+			return false
+		}
+	}
+	return e.NoClientWaiting && !w.tracker.View().PeerAwaitsEntries()
 }
 
 // sendToShipper passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox

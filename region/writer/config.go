@@ -18,8 +18,8 @@ import (
 type Config struct {
 	// Region is the region's name.
 	Region string
-	// MinGroupCommitInterval is the minimum time between the starts of two group commits. Under load, the pause makes
-	// groups larger and raises throughput. An idle region commits at once. Defaults to 2ms.
+	// MinGroupCommitInterval is the minimum time between the starts of two group commits. By default there is
+	// none, and the writer pauses only while it expects more writes.
 	MinGroupCommitInterval time.Duration
 	// MinMergeInterval is the minimum time between merges of fewer than MaxEventsPerMerge events. Defaults to 8ms.
 	MinMergeInterval time.Duration
@@ -62,7 +62,6 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	c.MinGroupCommitInterval = cmp.Or(c.MinGroupCommitInterval, 2*time.Millisecond)
 	c.MinMergeInterval = cmp.Or(c.MinMergeInterval, 8*time.Millisecond)
 	c.MaxEventsPerMerge = cmp.Or(c.MaxEventsPerMerge, 2000)
 	c.MaxQueuedRequests = cmp.Or(c.MaxQueuedRequests, 4096)

@@ -61,6 +61,16 @@ func (g *commitGroup) fits(w *region.Write) bool {
 	return len(g.writes) == 0 || g.estimatedBytes+g.estimateSize(w) <= state.MaxEventBytes
 }
 
+// numRequests returns the number of requests that have writes in the group. The writes of a request are adjacent.
+func (g *commitGroup) numRequests() (n int) {
+	for i := range g.writes {
+		if i == 0 || g.writes[i].request != g.writes[i-1].request {
+			n++
+		}
+	}
+	return n
+}
+
 // needsNoPeerAck reports whether no client waits for a peer to acknowledge a write of the group.
 func (g *commitGroup) needsNoPeerAck() bool {
 	return !slices.ContainsFunc(g.writes, func(m groupedWrite) bool { return m.write.AwaitsReplication || m.write.ChangesHandles() })

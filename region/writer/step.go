@@ -27,10 +27,10 @@ func (w *Writer) step(ctx context.Context) error {
 	switch {
 	case !now.Before(w.nextPinAttemptAt):
 		return w.pinNextPrefixes(ctx)
-	case w.currentRequest != nil && !now.Before(w.nextGroupCommitAt) && !(w.hasEntriesToMerge() && w.nextMergeAt.Before(w.nextGroupCommitAt)):
+	case w.isGroupCommitDue(now):
 		return withTxTimeout(ctx, func(ctx context.Context) error {
 			writes, err := w.appendWrites(ctx, w.canPiggybackMerge())
-			w.nextGroupCommitAt = nextGroupCommitAt(now, time.Now(), w.cfg.MinGroupCommitInterval, writes)
+			w.pacer.schedule(now, time.Now(), w.cfg.MinGroupCommitInterval, writes)
 			return err
 		})
 	case w.hasEntriesToMerge() && !now.Before(w.nextMergeAt):
@@ -41,6 +41,16 @@ func (w *Writer) step(ctx context.Context) error {
 	default:
 		return w.waitForWork(ctx, now)
 	}
+}
+
+// isGroupCommitDue reports whether queued writes should be committed now. A merge that was due earlier goes first,
+// unless it can share their transaction.
+func (w *Writer) isGroupCommitDue(now time.Time) bool {
+	at := w.pacer.nextCommitAt()
+	if w.currentRequest == nil || now.Before(at) {
+		return false
+	}
+	return !w.hasEntriesToMerge() || !w.nextMergeAt.Before(at) || w.canPiggybackMerge()
 }
 
 // withTxTimeout calls do with a context that ignores the cancellation of ctx, and expires after txTimeout.
@@ -109,8 +119,8 @@ func (w *Writer) pollQueues() {
 // waitForWork blocks until a request, delivery, snapshot or task arrives, or until a timer is due.
 func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
 	due := w.nextTickAt
-	if w.currentRequest != nil && w.nextGroupCommitAt.Before(due) {
-		due = w.nextGroupCommitAt
+	if at := w.pacer.nextCommitAt(); w.currentRequest != nil && at.Before(due) {
+		due = at
 	}
 	if w.hasEntriesToMerge() && w.nextMergeAt.Before(due) {
 		due = w.nextMergeAt
@@ -118,9 +128,12 @@ func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
 	if len(w.pendingPins) > 0 && w.nextPinAttemptAt.Before(due) {
 		due = w.nextPinAttemptAt
 	}
+	w.wakeTimer.Reset(due.Sub(now))
+	defer w.wakeTimer.Stop()
 	select {
 	case <-ctx.Done():
-	case <-time.After(due.Sub(now)):
+	case <-w.wakeTimer.C:
+	case <-w.pacer.allArrived:
 	case r := <-w.requestQueue():
 		w.currentRequest = r
 	case d := <-w.deliveries:

@@ -32,6 +32,7 @@ type Writer struct {
 	snapshotInstalls chan *installRequest
 	tasks            chan *task
 	committedEntries chan region.EncodedEntry
+	pacer            groupPacer
 	groupCommitCount atomic.Uint64             // the number of group commits started so far
 	tracedEntries    trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
 
@@ -64,8 +65,8 @@ type Writer struct {
 	disk                  diskState
 	purgedTextDeletions   state.PurgedTextDeletions
 	activeErasures        region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
-	nextGroupCommitAt     time.Time           // earliest start of the next group commit of client writes
-	nextMergeAt           time.Time           // earliest start of the next merge
+	wakeTimer             *time.Timer
+	nextMergeAt           time.Time // earliest start of the next merge
 	nextTickAt            time.Time
 	nextPinAttemptAt      time.Time
 	nextDiskProbeAt       time.Time // when a full disk is tried again
@@ -83,6 +84,8 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 		tasks:                     make(chan *task),
 		committedEntries:          make(chan region.EncodedEntry, 256),
 		acceptingDeliveriesSignal: make(chan struct{}),
+		pacer:                     groupPacer{allArrived: make(chan struct{}, 1)},
+		wakeTimer:                 time.NewTimer(0),
 	}
 }
 
