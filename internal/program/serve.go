@@ -2,7 +2,12 @@ package program
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
+	"net"
+	"net/http"
+	"net/http/pprof"
+	"time"
 
 	"github.com/urfave/cli/v3"
 
@@ -19,8 +24,38 @@ func Serve(ctx context.Context, c *cli.Command, run Service) error {
 	if err != nil {
 		return err
 	}
+	if address := c.String("pprof"); address != "" {
+		profiles, err := serveProfiles(address, log)
+		if err != nil {
+			return err
+		}
+		defer profiles.Close()
+	}
 	if err := run(ctx, c, log, ReloadOnSIGHUP(ctx, c, log)); ctx.Err() == nil {
 		return err
 	}
 	return nil
+}
+
+// PprofFlag returns the flag that makes Serve offer runtime profiles.
+func PprofFlag() cli.Flag {
+	return &cli.StringFlag{Name: "pprof", DefaultText: "off", Sources: cli.EnvVars("PANGEA_PPROF"), Usage: "serve Go's profiles at /debug/pprof/ on this `ADDRESS`; " +
+		"it has no authentication, so use a loopback address such as 127.0.0.1:6060"}
+}
+
+// serveProfiles serves runtime profiles on address until the server is closed. It omits the command line, which may
+// contain the database's password.
+func serveProfiles(address string, log *slog.Logger) (*http.Server, error) {
+	ln, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("-pprof needs a free HOST:PORT of this machine: %w", err)
+	}
+	mux := http.NewServeMux()
+	mux.HandleFunc("/debug/pprof/", pprof.Index)
+	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
+	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
+	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
+	go func() { _ = server.Serve(ln) }()
+	log.Info("serving profiles without authentication", "address", ln.Addr())
+	return server, nil
 }

@@ -38,6 +38,7 @@ func New() *cli.Command {
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
 			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs", Sources: cli.EnvVars("PANGEA_CLOCK_SKEW_FILE")},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
+			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running region whether it serves, and exit"},
 		},
 		Action: func(ctx context.Context, c *cli.Command) error {

@@ -35,6 +35,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that start load, and run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
 			&cli.StringFlag{Name: "console-only", Usage: "serve only the console, on this `ADDRESS`; for a host that can reach all regions"},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
+			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running router whether a request gets through to a region, or the console of -console-only whether it serves, and exit"},
 		},
 		OnUsageError: program.UsageError,
