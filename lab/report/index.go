@@ -39,7 +39,7 @@ func renderIndex(records []*Record) []byte {
 			humanize.Comma(int64(r.AcknowledgedWrites)),
 			r.FormatPassFail(),
 			r.ShortCommit(),
-			r.Machine.DescribeHardware(),
+			r.describeMachine(),
 			"`"+r.Command+"`, seed "+fmt.Sprint(r.Seed),
 		)
 	}

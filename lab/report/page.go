@@ -63,8 +63,16 @@ func (r *Record) describeRunConditions() []string {
 	return []string{
 		fmt.Sprintf("seed %d, commit %s", r.Seed, r.Machine.Commit),
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
-		r.Machine.DescribeHardware() + ", " + r.Machine.GoVersion,
+		r.describeMachine() + ", " + r.Machine.GoVersion,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
 		fmt.Sprintf("%s writes acknowledged", humanize.Comma(int64(r.AcknowledgedWrites))),
 	}
+}
+
+// describeMachine returns the hardware and, if the record has it, the disk's fdatasync time.
+func (r *Record) describeMachine() string {
+	if r.Fdatasync == 0 {
+		return r.Machine.DescribeHardware()
+	}
+	return fmt.Sprintf("%s, fdatasync %.3f ms", r.Machine.DescribeHardware(), 1000*r.Fdatasync.Seconds())
 }

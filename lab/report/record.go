@@ -20,6 +20,7 @@ type Record struct {
 	Started     time.Time     `json:"started"`
 	Elapsed     time.Duration `json:"elapsed_ns"`
 	Machine     gen.Machine   `json:"machine"`
+	Fdatasync   time.Duration `json:"fdatasync_ns,omitempty"` // median on the databases' disk; 0 if it was not measured
 	Network     Network       `json:"network"`
 
 	// AcknowledgedWrites is the number of individual writes that Pangea acknowledged during the run.

@@ -223,3 +223,13 @@ func TestLedger_JoinsClaimsOfSeveralSubjects(t *testing.T) {
 		}
 	}
 }
+
+func TestRecord_ShowsFdatasyncIfMeasured(t *testing.T) {
+	for took, want := range map[time.Duration]string{0: "linux/amd64, go1.26", 250 * time.Microsecond: "linux/amd64, fdatasync 0.250 ms, go1.26"} {
+		r := record("soak", 1)
+		r.Fdatasync = took
+		if page := string(r.renderMarkdown()); !strings.Contains(page, want) {
+			t.Errorf("%q is missing from\n%s", want, page)
+		}
+	}
+}
