@@ -50,7 +50,7 @@ func buildRecord(world *topology.Topology, steps []*loadStep, fakePeerProblem st
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.SummariseBy(rounds, (*loadStep).readP99), trend.SummariseBy(rounds, (*loadStep).writeP99)
-		r.AssertionGroup(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].WritesPerSecond, rounds[0].routeName())).InSummary().AssertTiming(
+		r.AssertionGroup(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].WritesPerSecond, rounds[0].routeName())).InSummary().AssertSpeed(
 			reads.Median < maxReadP99Millis && writes.Median < maxWriteP99Millis,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", maxReadP99Millis, maxWriteP99Millis),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
@@ -73,8 +73,8 @@ func assertRegionKeptUp(r *report.Record, steps []*loadStep) {
 	}
 	r.Assert(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
 	r.Assert(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
-	r.AssertTiming(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
-	r.AssertTiming(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
+	r.AssertSpeed(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
+	r.AssertSpeed(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
 }
 
 // groupByRateAndRoute groups the steps that have the same rate and the same route (direct or through the router).

@@ -213,7 +213,7 @@ func (f *FailbackResult) addAssertions(of report.AssertionGroup) {
 	} else {
 		of.InSummary().AssertTiming(f.Reads.consistentWithReadinessGuard(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.InSummary().AssertTiming(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
+	of.InSummary().AssertSpeed(f.BacklogEntries > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.BacklogEntries, f.CatchUpTime.Seconds())
 	of.AssertTiming(f.WritesDuringOutage.SuccessCount == f.WritesDuringOutage.Count && f.WritesDuringOutage.Count > 0, "every change is acknowledged", "%d of %d", f.WritesDuringOutage.SuccessCount, f.WritesDuringOutage.Count)
 	left := f.HistoryCheck.SumCheckCounts("counters", "tags", "registers")
 	of.InSummary().Assert(left.NumViolations == 0 && left.NumChecked > left.NumUnknownOutcome, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.NumViolations, left.NumChecked, left.NumUnknownOutcome)

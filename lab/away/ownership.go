@@ -138,10 +138,10 @@ func buildOwnershipReport(f *OwnershipResult) *report.Record {
 
 func (f *OwnershipResult) addAssertions(of report.AssertionGroup) {
 	all, _ := f.summarise("")
-	of.AssertTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
-	of.AssertTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
+	of.AssertSpeed(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
+	of.AssertSpeed(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
 	if _, waited := f.summarise("stop"); waited.Count > 0 {
-		of.AssertTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
+		of.AssertSpeed(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	handles := f.HistoryCheck.SumCheckCounts("handles")
 	of.Assert(handles.NumChecked > handles.NumUnknownOutcome && handles.NumViolations == 0, "the history of every handle is linearizable, and none has two claimants",

@@ -32,7 +32,7 @@ func (f *catchUpResults) buildRecord() *report.Record {
 	load.AssertRateAchieved(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklogForRateCheck {
 		speed := trend.SummariseBy(f.Rounds, (*roundResult).eventRateSinceHeal)
-		r.AssertTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
+		r.AssertSpeed(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.ToRegion, minEventRate), "%s", speed.FormatRange("%.0f"))
 	}
 	r.AssertionGroup("").AssertConverged(f.StateDifference)
 	return r

@@ -36,7 +36,7 @@ func (t Suite) Commands() []*cli.Command {
 		Usage:       "run all experiments, and write the consistency ledger",
 		Description: runAllHelp,
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "short", Usage: "the short form of each; records are left in " + scratchResultsDir},
+			&cli.BoolFlag{Name: "short", Usage: "the short form of each, which shows figures of speed but does not evaluate them; records are left in " + scratchResultsDir},
 			&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed of each experiment"},
 			&cli.StringFlag{Name: "out", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"},
 			&cli.StringSliceFlag{Name: "only", Usage: "run only the experiments with these `NAMES`", DefaultText: "all"},

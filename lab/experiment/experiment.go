@@ -44,7 +44,7 @@ const resultsDir, scratchResultsDir = "docs/results", ".pangea/results"
 // Command returns the command that runs the experiment.
 func (x Experiment) Command() *cli.Command {
 	flags := append(slices.Clone(x.Flags),
-		&cli.BoolFlag{Name: "short", Usage: "take a minute, to see that all works; the record is left in " + scratchResultsDir},
+		&cli.BoolFlag{Name: "short", Usage: "take a minute, to see that all works; figures of speed are shown but not evaluated, and the record is left in " + scratchResultsDir},
 		&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed for keys and values"},
 		&cli.StringFlag{Name: "out", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root; outside of a checkout " + scratchResultsDir},
 		&cli.StringFlag{Name: "name", Usage: "what the record is called; one of the same name is replaced", DefaultText: "as the command"},

@@ -123,9 +123,13 @@ func (l *Lab) Logf(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n
 
 // SaveRecord adds the run's metadata to the result record r, saves and prints it, and returns an error if an assertion
 // failed. With the flag -running it ignores timing-dependent assertions, because they assume an otherwise idle machine.
+// With the flag -short it does not evaluate speed targets.
 func (l *Lab) SaveRecord(r *report.Record) error {
 	if len(r.Assertions) == 0 {
 		return errors.New("nothing was measured: every part of this experiment needs another topology.yaml; leave out -running")
+	}
+	for i, c := range r.Assertions {
+		r.Assertions[i].NotEvaluated = c.SpeedTarget && l.Bool("short")
 	}
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
 	r.Command, r.Seed, r.Machine, r.Fdatasync = l.commandLine, l.Seed(), l.machine, l.fdatasync

@@ -45,7 +45,7 @@ func (o experimentOutcome) tableRow() []string {
 	if o.record == nil {
 		return []string{o.name, "–", took, "none", o.err.Error()}
 	}
-	all, broken := len(o.record.Assertions), len(o.record.FailedAssertions())
+	all, broken := o.record.CountEvaluated(), len(o.record.FailedAssertions())
 	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.failures(), "\n")}
 }
 

@@ -29,7 +29,8 @@ func (f *Results) buildRecord() *report.Record {
 		of := r.AssertionGroup(fmt.Sprintf("from %s: ", c.ClientRegion))
 		switch {
 		case c.OwnerRegion == "":
-			of.ForDataClass(workload.Profile).AssertTiming(c.Failed == 0 && c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
+			of.ForDataClass(workload.Profile).AssertSpeed(c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms", report.Milliseconds(c.P99))
+			of.AssertTiming(c.Failed == 0, "every profile write is acknowledged", "%d were not", c.Failed)
 		case c.OwnerRegion != c.ClientRegion:
 			of.ForDataClass(workload.Handle).Assert(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.OwnerRegion, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
@@ -45,8 +46,8 @@ func (f *Results) assertSlowLinkEffect(r *report.Record) {
 	s := f.SlowLink
 	before, there := f.statsOf(s.CrossRegionWriteLatency.WriteKind)
 	grown := s.CrossRegionWriteLatency.P50 - before.P50
-	r.AssertTiming(there && s.CrossRegionWriteLatency.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
-	r.AssertTiming(s.LocalWriteLatency.Count > 0 && s.LocalWriteLatency.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalWriteLatency.P50))
+	r.AssertSpeed(there && s.CrossRegionWriteLatency.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
+	r.AssertSpeed(s.LocalWriteLatency.Count > 0 && s.LocalWriteLatency.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.LocalWriteLatency.P50))
 }
 
 func (f *Results) statsOf(k WriteKind) (Stats, bool) {

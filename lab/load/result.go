@@ -139,5 +139,5 @@ const minAchievedFraction = 0.98
 
 // AssertRateAchieved asserts that the offered write rate was achieved. rateFormat is a printf format for the result.
 func AssertRateAchieved(r *report.Record, offered, achieved float64, textSuffix, rateFormat string) {
-	r.AssertTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, textSuffix), rateFormat, achieved)
+	r.AssertSpeed(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, textSuffix), rateFormat, achieved)
 }

@@ -69,7 +69,7 @@ func assertLatency(of report.AssertionGroup, rounds []*Round) {
 	changing, still := summariseWriteLatency(rounds, true, everything), summariseWriteLatency(rounds, false, everything)
 	times := changing.P99 / max(still.P99, 1e-9)
 	meanwhile := summariseWriteLatency(rounds, true, func(_ int, s *Stage) bool { return s.ChangesMembership })
-	of.AssertTiming(still.Count > 0 && changing.Count > 0 && times <= maxP99SlowdownFactor, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
+	of.AssertSpeed(still.Count > 0 && changing.Count > 0 && times <= maxP99SlowdownFactor, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
 		"%.2f times: %.1f ms and %.1f ms; %.1f ms during the changes themselves", times, changing.P99, still.P99, meanwhile.P99)
 	failed, silent := 0, time.Duration(0)
 	for _, r := range rounds {

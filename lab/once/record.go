@@ -92,7 +92,7 @@ func (f *experimentResults) addBatchSizeResults(r *report.Record) {
 		n, plain, atomic := len(c.Elapsed[0]), c.Elapsed[0].median(), c.Elapsed[1].median()
 		t.Add(c.WritesPerBatch, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
 		took, cpu := atomic/plain, c.CPU[1].Seconds()/c.CPU[0].Seconds()
-		r.AssertionGroup(fmt.Sprintf("%d lines: ", c.WritesPerBatch)).InSummary().AssertTiming(took <= maxAtomicCostRatio && cpu <= maxAtomicCostRatio,
+		r.AssertionGroup(fmt.Sprintf("%d lines: ", c.WritesPerBatch)).InSummary().AssertSpeed(took <= maxAtomicCostRatio && cpu <= maxAtomicCostRatio,
 			"an atomic batch without names costs what a plain one does", "%.2f times the time, %.2f times the processor time", took, cpu)
 		r.AcknowledgedWrites += uint64(2 * n * c.WritesPerBatch)
 	}
@@ -112,7 +112,7 @@ func (f *experimentResults) addNameClaimResults(r *report.Record, jitter time.Du
 		}
 	}
 	times := trend.SummariseBy(f.NameClaimLatencies, func(c *nameClaimLatency) float64 { return c.BatchMillis / c.SingleClaimMillis })
-	r.AssertionGroup("").InSummary().AssertTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
+	r.AssertionGroup("").InSummary().AssertSpeed(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
 		"%.2f to %.2f times; longer in %d of %d cases", times.Min, times.Max, over, times.Count)
 	r.Tables = append(r.Tables, t)
 }

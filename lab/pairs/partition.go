@@ -177,11 +177,11 @@ func (f *PartitionResult) addPartitionAssertions(of report.AssertionGroup, relay
 	}
 	of.InSummary().Assert(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
 	if f.RelayEnabled {
-		of.AssertTiming(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
+		of.AssertSpeed(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
 	} else {
 		of.AssertTiming(f.Duration > 0 && min(f.BacklogAge[0], f.BacklogAge[1]) >= f.Duration*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.formatBacklogAge(), f.Duration)
 	}
-	of.InSummary().AssertTiming(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
+	of.InSummary().AssertSpeed(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
 	f.addAssertions(of)
 }
 

@@ -128,10 +128,10 @@ func (c *comparison) typicalRatesTable(r *report.Record) report.Table {
 		of := r.AssertionGroup(fmt.Sprintf("%.0f writes/s: ", rate))
 		of.AssertTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
 		if most := maxCostRatiosByRate[rate].cpu; most > 0 {
-			of.AssertTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
+			of.AssertSpeed(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
 		}
 		if most := maxCostRatiosByRate[rate].p99; most > 0 {
-			of.AssertTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
+			of.AssertSpeed(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
 		}
 	}
 	return t

@@ -19,7 +19,7 @@ func (t *experimentRun) buildRecord() *report.Record {
 	}
 	l := t.Listing
 	r.Assert(l.ListedInOrder == l.KeysWritten && l.OutOfOrder == 0, "each record is listed once, in order", "%d of %d, and %d others", l.ListedInOrder, l.KeysWritten, l.OutOfOrder)
-	r.AssertTiming(l.LastPagesP50 <= l.FirstPagesP50*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.LastPagesP50), report.Milliseconds(l.FirstPagesP50))
+	r.AssertSpeed(l.LastPagesP50 <= l.FirstPagesP50*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.LastPagesP50), report.Milliseconds(l.FirstPagesP50))
 	var loads []measure.LatencyRow
 	for _, turn := range t.Phases {
 		loads = append(loads, turn.WriteStats)

@@ -9,8 +9,10 @@ import (
 type Assertion struct {
 	Text            string `json:"text"`
 	Passed          bool   `json:"held"`
-	Observed        string `json:"found"`           // the measured value that supports or refutes the assertion
-	TimingDependent bool   `json:"speed,omitempty"` // whether the assertion may fail merely because the machine is slow or busy
+	Observed        string `json:"found"`                   // the measured value that supports or refutes the assertion
+	TimingDependent bool   `json:"speed,omitempty"`         // whether the assertion may fail merely because the machine is slow or busy
+	SpeedTarget     bool   `json:"target,omitempty"`        // whether it bounds a latency, a rate or a cost, which needs a run of full length
+	NotEvaluated    bool   `json:"not_evaluated,omitempty"` // whether Passed is disregarded, because the run was short
 	// DataClass and ShowInSummary select where the summary page docs/ledger.md shows the assertion: under that data
 	// class, or under "All classes".
 	DataClass     string `json:"class,omitempty"`
@@ -51,11 +53,17 @@ func (s AssertionGroup) Assert(passed bool, text, observedFormat string, args ..
 	s.record.Assertions = append(s.record.Assertions, c)
 }
 
-// AssertTiming records an assertion that may fail on a slow or busy machine, because it depends on a latency, a rate or
-// a race.
+// AssertTiming records an assertion that may fail on a slow or busy machine, because it depends on a timeout or a race.
+// It counts in a short run too.
 func (s AssertionGroup) AssertTiming(passed bool, text, observedFormat string, args ...any) {
 	s.template.TimingDependent = true
 	s.Assert(passed, text, observedFormat, args...)
+}
+
+// AssertSpeed records a target for a latency, a rate or a cost. A short run shows the figure but does not evaluate it.
+func (s AssertionGroup) AssertSpeed(passed bool, text, observedFormat string, args ...any) {
+	s.template.SpeedTarget = true
+	s.AssertTiming(passed, text, observedFormat, args...)
 }
 
 // AssertConverged records the assertion that all regions end with the same state. It passes if difference is empty.
@@ -71,4 +79,9 @@ func (r *Record) Assert(passed bool, text, observedFormat string, args ...any) {
 // AssertTiming records an assertion that may fail on a slow or busy machine.
 func (r *Record) AssertTiming(passed bool, text, observedFormat string, args ...any) {
 	r.AssertionGroup("").AssertTiming(passed, text, observedFormat, args...)
+}
+
+// AssertSpeed records a target for a latency, a rate or a cost.
+func (r *Record) AssertSpeed(passed bool, text, observedFormat string, args ...any) {
+	r.AssertionGroup("").AssertSpeed(passed, text, observedFormat, args...)
 }

@@ -52,9 +52,9 @@ func renderIndex(records []*Record) []byte {
 // FormatPassFail formats the number of failed assertions or, if none failed, the number that passed.
 func (r *Record) FormatPassFail() string {
 	if broken := len(r.FailedAssertions()); broken > 0 {
-		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Assertions))
+		return fmt.Sprintf("%d of %d BROKEN", broken, r.CountEvaluated())
 	}
-	return fmt.Sprintf("%d held", len(r.Assertions))
+	return fmt.Sprintf("%d held", r.CountEvaluated())
 }
 
 // ShortCommit returns the abbreviated hash of the measured commit, followed by "+" if the work tree was modified.

@@ -70,7 +70,9 @@ func (l *summaryPageWriter) writeAssertionTable(include func(*Record, Assertion)
 	for _, r := range l.records {
 		claims := slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return !include(r, c) })
 		for i := range claims {
-			if !claims[i].Passed || !r.PassedIgnoringTiming() {
+			if claims[i].NotEvaluated {
+				claims[i].Observed += " (" + claims[i].verdict() + ")"
+			} else if !claims[i].Passed || !r.PassedIgnoringTiming() {
 				claims[i].Observed = "**BROKEN**: " + claims[i].Observed
 			}
 		}

@@ -48,6 +48,9 @@ func (r *Record) Print(out io.Writer) {
 }
 
 func (c Assertion) verdict() string {
+	if c.NotEvaluated {
+		return "not evaluated in a short run"
+	}
 	if c.Passed {
 		return "held"
 	}

@@ -45,7 +45,12 @@ func NetworkOf(t *topology.Topology) Network { return Network{RTT: t.RTT, Jitter
 
 // FailedAssertions returns the assertions that did not hold.
 func (r *Record) FailedAssertions() []Assertion {
-	return slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return c.Passed })
+	return slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return c.Passed || c.NotEvaluated })
+}
+
+// CountEvaluated returns the number of assertions that either held or failed.
+func (r *Record) CountEvaluated() int {
+	return len(slices.DeleteFunc(slices.Clone(r.Assertions), func(c Assertion) bool { return c.NotEvaluated }))
 }
 
 // PassedIgnoringTiming reports whether all assertions passed, ignoring the timing-dependent ones.
@@ -62,7 +67,7 @@ func (r *Record) Err() error {
 	case 1:
 		return fmt.Errorf("it does not hold that %s: %s", broken[0].Text, broken[0].Observed)
 	}
-	return fmt.Errorf("%d of %d claims do not hold, the first: %s: %s", len(broken), len(r.Assertions), broken[0].Text, broken[0].Observed)
+	return fmt.Errorf("%d of %d claims do not hold, the first: %s: %s", len(broken), r.CountEvaluated(), broken[0].Text, broken[0].Observed)
 }
 
 var validNamePattern = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)

@@ -42,17 +42,18 @@ func (f *experimentResults) addAssertions(of report.AssertionGroup) {
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
 		s.Total.Sold, s.Units, s.Total.NoResponse, s.Total.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
 	of.AssertTiming(c.Total.Sold > c.Units, "a counter sells more than it has", "%d of %d sold, %d too many", c.Total.Sold, c.Units, c.Total.Sold-c.Units)
-	of.AssertTiming(h.Total.Latency.Median > s.Total.Latency.Median, "a handle for each unit is slower",
+	of.AssertSpeed(h.Total.Latency.Median > s.Total.Latency.Median, "a handle for each unit is slower",
 		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.Total.Latency.Median, h.Total.Latency.P99, s.Total.Latency.Median, s.Total.Latency.P99)
 	waited, takes := s.CrossRegionWaits[beforePartition]+s.CrossRegionWaits[afterPartition], s.Phases[beforePartition].Sold+s.Phases[afterPartition].Sold
-	of.AssertTiming(float64(waited) <= maxCrossRegionWaitFraction*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
+	of.AssertSpeed(float64(waited) <= maxCrossRegionWaitFraction*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
 		"%.2f %%: %d waited, and %d units were sold", 100*float64(waited)/float64(takes), waited, takes)
-	of.AssertTiming(float64(f.SaleWithoutPartition.totalCrossRegionWaits()) <= maxCrossRegionWaitFraction*float64(f.SaleWithoutPartition.Total.Sold), "without a cut at most 1 % of them wait",
+	of.AssertSpeed(float64(f.SaleWithoutPartition.totalCrossRegionWaits()) <= maxCrossRegionWaitFraction*float64(f.SaleWithoutPartition.Total.Sold), "without a cut at most 1 % of them wait",
 		"%.2f %%: %d waited; %d buyers refused although units were left", 100*float64(f.SaleWithoutPartition.totalCrossRegionWaits())/float64(f.SaleWithoutPartition.Total.Sold), f.SaleWithoutPartition.totalCrossRegionWaits(), f.SaleWithoutPartition.Total.RefusedDespiteStock)
 	take, increment := summarizeP99(f.Latencies.StockPurchases).Median, summarizeP99(f.Latencies.CounterIncrements).Median
 	_, failed := countAcknowledged(slices.Concat(f.Latencies.StockPurchases, f.Latencies.CounterIncrements))
-	of.AssertTiming(take <= maxLatencyRatio*increment && failed == 0 && f.Latencies.CrossRegionWaits == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
-		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Latencies.CrossRegionWaits)
+	of.AssertSpeed(take <= maxLatencyRatio*increment && f.Latencies.CrossRegionWaits == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
+		"%.2f times: %.1f ms and %.1f ms, by turns; %d waited", take/increment, take, increment, f.Latencies.CrossRegionWaits)
+	of.AssertTiming(failed == 0, "each of these takes and increments is acknowledged", "%d were not", failed)
 }
 
 // soldEachUnitOnce reports whether every unit was sold exactly once. Purchases of unknown outcome may count either way.

@@ -185,7 +185,7 @@ func (c *ReadStats) addAssertions(r report.AssertionGroup) {
 		r.AssertTiming(!slices.Contains(c.StaleByClass[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.StaleByClass, c.Reads)
 	case OtherRegionWithVersionVector:
 		r.Assert(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.staleCount()))
-		r.AssertTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
+		r.AssertSpeed(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 

@@ -45,9 +45,9 @@ func assertLagBounded(r *report.Record, t *load.Trial) {
 			slow = append(slow, l.Name)
 		}
 	}
-	lasts.AssertTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", formatOffendersOrNone(rising, len(t.Links)), t.Load.Duration)
-	lasts.AssertTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
-	r.AssertTiming(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
+	lasts.AssertSpeed(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", formatOffendersOrNone(rising, len(t.Links)), t.Load.Duration)
+	lasts.AssertSpeed(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
+	r.AssertSpeed(t.DrainedInTime(), "all regions have all 2 s after the load", "%s", t.FormatDrainTime())
 }
 
 // formatWorstLag formats the highest p50 and p99 visibility lag of the links.

@@ -2,7 +2,6 @@ package watchers
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/lab/report"
@@ -66,10 +65,14 @@ func (t *experimentRun) addAssertions(r report.AssertionGroup) {
 		"of %d changes it got %d before it was cut off, and %d after", s.KeysWritten, s.KeysBeforeResume, s.KeysAfterResume)
 	p99 := func(u phaseResult) float64 { return u.WriteLatency.P99.Seconds() }
 	with, without := t.medianOverPhases(true, p99), t.medianOverPhases(false, p99)
-	failed := slices.ContainsFunc(t.Phases, func(u phaseResult) bool { return u.Failed > 0 })
-	r.AssertTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
+	failed := t.ResumePhase.Failed
+	for _, phase := range t.Phases {
+		failed += phase.Failed
+	}
+	r.AssertTiming(failed == 0, "every write is acknowledged", "%d were not", failed)
+	r.AssertSpeed(with <= 1.5*without, "with the watchers the p99 of writes is at most 1.5 times as long",
 		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
-	r.AssertTiming(t.ResumeTime < 10*time.Second && t.ResumePhase.Failed == 0, "all watchers resume within 10 s, while the writes go on",
+	r.AssertSpeed(t.ResumeTime < 10*time.Second, "all watchers resume within 10 s, while the writes go on",
 		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
 		report.Seconds(t.ResumeTime), t.CoresWhileResuming, report.Seconds(t.DisconnectedFor), report.Milliseconds(t.ResumePhase.WriteLatency.P99), t.ResumePhase.Failed)
 }
