@@ -16,7 +16,7 @@ import (
 type Load struct {
 	Rate           float64       `json:"rate"` // writes per second over all regions; 0 means unlimited
 	Duration       time.Duration `json:"duration_ns"`
-	Operation      string        `json:"write"`       // Put or Incr
+	Operation      string        `json:"write"`       // Put, Incr or Mixed
 	RowsPerRequest int           `json:"rows"`        // rows per request; more than 1 uses /batch
 	Connections    int           `json:"connections"` // connections per region, each with one request in flight
 	Seed           int           `json:"seed"`
@@ -27,8 +27,9 @@ type Load struct {
 
 // The values of Load.Operation.
 const (
-	Put  = "put"  // replaces the value of a profile
-	Incr = "incr" // increments a counter
+	Put   = "put"   // replaces the value of a profile
+	Incr  = "incr"  // increments a counter
+	Mixed = "mixed" // is Put for half of the writes, and Incr for the others
 )
 
 // The default size of the key space, and the Zipf exponent of key popularity.

@@ -13,6 +13,7 @@ type ResponseStats struct {
 	Elapsed  time.Duration `json:"elapsed_ns"`
 	Requests uint64        `json:"requests"` // requests that received a response of any status
 	Writes   uint64        `json:"writes"`   // rows that were acknowledged
+	P50      time.Duration `json:"p50_ns"`   // median request latency in the slowest region
 	P99      time.Duration `json:"p99_ns"`   // p99 request latency in the slowest region
 
 	// Errors counts failures by kind:
@@ -41,7 +42,7 @@ func (a ResponseStats) Rate() float64 {
 func SumResponseStats(all []ResponseStats) ResponseStats {
 	sum := ResponseStats{Errors: map[string]uint64{}}
 	for _, a := range all {
-		sum.Elapsed, sum.P99 = max(sum.Elapsed, a.Elapsed), max(sum.P99, a.P99)
+		sum.Elapsed, sum.P50, sum.P99 = max(sum.Elapsed, a.Elapsed), max(sum.P50, a.P50), max(sum.P99, a.P99)
 		sum.Requests += a.Requests
 		sum.Writes += a.Writes
 		for kind, n := range a.Errors {

@@ -1,5 +1,5 @@
 -- The requests of package load: upserts of one row, or of several by /batch.
--- Arguments: write, rows, bytes of a value, keys, exponent, seed, rate.
+-- Arguments: write, rows, bytes of a value, keys, exponent, seed, rate, connections.
 
 local ffi = require("ffi")
 local threads = {}
@@ -9,6 +9,7 @@ function setup(thread) table.insert(threads, thread) end
 function init(args)
   write, rows, bytes = args[1], tonumber(args[2]), tonumber(args[3])
   keys, exponent, rate = tonumber(args[4]), tonumber(args[5]), tonumber(args[7])
+  connections = tonumber(args[8])
   math.randomseed(tonumber(args[6]))
   local head = "Host: " .. wrk.host .. ":" .. wrk.port .. "\r\nContent-Length: "
   tail = " HTTP/1.1\r\n" .. head
@@ -17,6 +18,8 @@ function init(args)
     request, response = batch, count_statuses
   elseif write == "put" then
     request = put
+  elseif write == "mixed" then
+    request = function() return math.random(2) == 1 and put() or incr() end
   else
     request = incr
   end
@@ -60,7 +63,7 @@ end
 function batch()
   local lines = {}
   for i = 1, rows do
-    if write == "put" then
+    if write == "put" or write == "mixed" and i % 2 == 0 then
       lines[i] = '{"op":"profile.put","key":"' .. zipf() .. '","value":' .. value() .. "}\n"
     else
       lines[i] = '{"op":"counter.incr","key":"' .. zipf() .. '","by":1}\n'
@@ -92,6 +95,31 @@ function pace()
   return math.max(0, math.floor(due - now))
 end
 
+-- bisect returns the lowest number between 0 and high from which on reached is true.
+local function bisect(high, reached)
+  local low = 0
+  for _ = 1, 20 do
+    local middle = (low + high) / 2
+    if reached(middle) then high = middle else low = middle end
+  end
+  return high
+end
+
+-- quantile returns a quantile of the latencies of real requests in nanoseconds, as pgbench's log has them.
+-- Against coordinated omission, wrk adds the samples t - gap, t - 2 gap and so on, while they exceed gap, for a request
+-- that took t; gap is the mean interval of a connection's requests. So for x >= gap, each request that took longer
+-- than x has exactly one sample between x and x + gap.
+local function quantile(q, summary, latency)
+  local each = math.floor(summary.requests / threads[1]:get("connections"))
+  if each == 0 then return 1000 * latency:percentile(100 * q) end
+  local gap, longest = math.floor(summary.duration / each), latency.max
+  local function share(x)
+    return x >= longest and 100 or bisect(100, function(p) return latency:percentile(p) > x end)
+  end
+  local slower = (1 - q) * share(2 * gap)
+  return 1000 * bisect(longest, function(x) return share(math.max(x, gap) + gap) - share(x) <= slower end)
+end
+
 -- done prints the one line that the package reads. wrk runs a single thread.
 function done(summary, latency)
   local errors = summary.errors
@@ -109,6 +137,7 @@ function done(summary, latency)
       end
     end
   end
-  print(string.format('{"elapsed_ns":%d,"requests":%d,"writes":%d,"errors":{%s},"p99_ns":%d}',
-    summary.duration * 1000, summary.requests, writes, table.concat(kinds, ","), latency:percentile(99) * 1000))
+  print(string.format('{"elapsed_ns":%d,"requests":%d,"writes":%d,"errors":{%s},"p50_ns":%d,"p99_ns":%d}',
+    summary.duration * 1000, summary.requests, writes, table.concat(kinds, ","),
+    quantile(0.5, summary, latency), quantile(0.99, summary, latency)))
 end

@@ -60,6 +60,7 @@ func TestLoad_WritesAreInTheLog(t *testing.T) {
 		"put":        {Operation: load.Put},
 		"large put":  {Operation: load.Put, ValueBytes: 500},
 		"incr":       {Operation: load.Incr},
+		"mixed":      {Operation: load.Mixed},
 		"batch put":  {Operation: load.Put, RowsPerRequest: rows},
 		"batch incr": {Operation: load.Incr, RowsPerRequest: rows},
 	} {
@@ -163,5 +164,23 @@ func TestFlags_RefuseWhatWrkCannotDo(t *testing.T) {
 		if err := c.Run(t.Context(), []string{"soak", "-" + flag, value}); err == nil || !strings.Contains(err.Error(), flag) {
 			t.Errorf("-%s %s: got %v, want an error that names the flag", flag, value, err)
 		}
+	}
+}
+
+// One stall among hundreds of requests is beyond the p99, although wrk adds samples for it. Every tenth request is not.
+func TestLoad_QuantilesAreOfRealRequests(t *testing.T) {
+	var served atomic.Uint64
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+		if n := served.Add(1); n == 5 {
+			time.Sleep(500 * time.Millisecond)
+		} else if n%10 == 0 {
+			time.Sleep(20 * time.Millisecond)
+		}
+	}))
+	defer server.Close()
+	r := send(t, load.Load{Duration: 2 * time.Second}, server.Listener.Addr().String())
+	t.Logf("p50 %v and p99 %v of %d requests", r.P50, r.P99, r.Requests)
+	if r.Requests > 200 && (r.P50 <= 0 || r.P50 >= 20*time.Millisecond || r.P99 < 20*time.Millisecond || r.P99 > 250*time.Millisecond) {
+		t.Error("want a p50 below 20 ms, and a p99 a little above")
 	}
 }
