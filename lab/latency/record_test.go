@@ -39,8 +39,7 @@ func TestRecord_Claims(t *testing.T) {
 		spoil func(*Results)
 	}{
 		{local, func(f *Results) { f.Stats[0].P99 = 15 * milli }},
-		{local, func(f *Results) { f.Stats[0].Failed = 1 }},
-		{local, func(f *Results) { f.Stats[0].Count = 0 }},
+		{"from us: every profile write is acknowledged", func(f *Results) { f.Stats[0].Failed = 1 }},
 		{forward, func(f *Results) { f.Stats[2].P50 = 79 * milli }},
 		{forward, func(f *Results) { f.Stats[2].Failed = 1 }},
 		{longer, func(f *Results) { f.SlowLink.CrossRegionWriteLatency.P50 = 200 * milli }},

@@ -26,16 +26,16 @@ func TestSummarize_CountsRefusalsWhileUnitsAreLeft(t *testing.T) {
 
 func TestRecord_BreaksEachClaim(t *testing.T) {
 	for claim, spoil := range map[string]func(*experimentResults){
-		"":                   func(*experimentResults) {},
-		"and no more":        func(f *experimentResults) { f.SaleUsingStock.Total.Sold++ },
-		"all its units":      func(f *experimentResults) { f.SaleUsingStock.Total.Sold-- },
-		"a stock sells":      func(f *experimentResults) { f.UnitsLeft = 1 },
-		"a counter":          func(f *experimentResults) { f.SaleUsingCounter.Total.Sold-- },
-		"a handle":           func(f *experimentResults) { f.SaleUsingUniqueNames.Total.Latency.Median = 2 },
-		"without a cut":      func(f *experimentResults) { f.SaleWithoutPartition.CrossRegionWaits[afterPartition]++ },
-		"outside the cut":    func(f *experimentResults) { f.SaleUsingStock.CrossRegionWaits[afterPartition]++ },
-		"the p99 of a take":  func(f *experimentResults) { f.Latencies.StockPurchases[0].Latency.P99 = 13 },
-		"while a region has": func(f *experimentResults) { f.Latencies.StockPurchases[0].Buyers++ },
+		"":                  func(*experimentResults) {},
+		"and no more":       func(f *experimentResults) { f.SaleUsingStock.Total.Sold++ },
+		"all its units":     func(f *experimentResults) { f.SaleUsingStock.Total.Sold-- },
+		"a stock sells":     func(f *experimentResults) { f.UnitsLeft = 1 },
+		"a counter":         func(f *experimentResults) { f.SaleUsingCounter.Total.Sold-- },
+		"a handle":          func(f *experimentResults) { f.SaleUsingUniqueNames.Total.Latency.Median = 2 },
+		"without a cut":     func(f *experimentResults) { f.SaleWithoutPartition.CrossRegionWaits[afterPartition]++ },
+		"outside the cut":   func(f *experimentResults) { f.SaleUsingStock.CrossRegionWaits[afterPartition]++ },
+		"the p99 of a take": func(f *experimentResults) { f.Latencies.StockPurchases[0].Latency.P99 = 13 },
+		"is acknowledged":   func(f *experimentResults) { f.Latencies.StockPurchases[0].Buyers++ },
 	} {
 		f := &experimentResults{
 			Latencies: latencyComparison{StockPurchases: []purchaseStats{{Latency: trend.Summary{P99: 11}}}, CounterIncrements: []purchaseStats{{Latency: trend.Summary{P99: 10}}}},
