@@ -39,8 +39,10 @@ func Serve(ctx context.Context, c *cli.Command, run Service) error {
 
 // PprofFlag returns the flag that makes Serve offer runtime profiles.
 func PprofFlag() cli.Flag {
-	return &cli.StringFlag{Name: "pprof", DefaultText: "off", Sources: cli.EnvVars("PANGEA_PPROF"), Usage: "serve Go's profiles at /debug/pprof/ on this `ADDRESS`; " +
-		"it has no authentication, so use a loopback address such as 127.0.0.1:6060"}
+	return &cli.StringFlag{
+		Name: "pprof", DefaultText: "off", Sources: cli.EnvVars("PANGEA_PPROF"),
+		Usage: "serve Go's profiles at /debug/pprof/ on this `ADDRESS`; it has no authentication, so use a loopback address such as 127.0.0.1:6060",
+	}
 }
 
 // serveProfiles serves runtime profiles on address until the server is closed. It omits the command line, which may
