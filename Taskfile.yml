@@ -110,7 +110,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" bench {{.CLI_ARGS}}']
 
   bench:peers:
-    desc: 'Compare Pangea with a mesh of pglogical in one run of 25 min: `task bench:peers -- -rounds 1 -duration 10s`'
+    desc: 'Compare Pangea with a mesh of pglogical in one run of 5 min: `task bench:peers -- -rounds 1 -duration 10s`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp peers {{.CLI_ARGS}}']
 

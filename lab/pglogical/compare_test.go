@@ -53,7 +53,7 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 
 func replicatesAndCounts(t *testing.T, m *mesh) {
 	t.Helper()
-	for _, l := range []load.Load{{RowsPerRequest: 1}, {RowsPerRequest: 100}, {RowsPerRequest: 1, Rate: 150}} {
+	for _, l := range []load.Load{{RowsPerRequest: 1}, {RowsPerRequest: 100}} {
 		l.Connections, l.Duration = 2, 2*time.Second
 		a, err := m.sendLoad(t.Context(), l)
 		if err != nil {
@@ -63,9 +63,6 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 		t.Logf("%+v: %+v", l, a)
 		if a.Writes == 0 || a.P99 == 0 || a.Failed() != 0 {
 			t.Errorf("got %+v, want transactions and their p99", a)
-		}
-		if l.Rate > 0 && (a.Writes < 150 || a.Writes > 450) {
-			t.Errorf("got %d writes in 2 s of 150 a second", a.Writes)
 		}
 	}
 	if err := awaitReplication(t.Context(), m, names); err != nil {

@@ -35,24 +35,12 @@ func (d *fixedRateResult) cpuMillisPerWrite() float64 {
 	return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes))
 }
 
-// measureTypicalRates measures every system at each of the typicalWriteRates, once per round.
-func (t *benchmark) measureTypicalRates(ctx context.Context, systems ...systemUnderTest) error {
-	for round := 1; round <= t.results.RoundCount; round++ {
-		for _, s := range systems {
-			t.Logf("round %d of %d, everyday rates: %s starts", round, t.results.RoundCount, s.name)
-			err := s.withInstance(ctx, func(r runningSystem) error {
-				for _, rate := range typicalWriteRates {
-					if err := t.measureAtRate(ctx, &fixedRateResult{System: s.name, Round: round, Rate: rate}, r); err != nil {
-						return err
-					}
-				}
-				return nil
-			})
-			if err != nil {
-				return fmt.Errorf("%s: %w", s.name, err)
-			}
+// measureTypicalRates measures a system at each of the typicalWriteRates.
+func (t *benchmark) measureTypicalRates(ctx context.Context, r turn) error {
+	for _, rate := range typicalWriteRates {
+		if err := t.measureAtRate(ctx, &fixedRateResult{System: r.system, Round: r.round, Rate: rate}, r); err != nil {
+			return err
 		}
-		slices.Reverse(systems)
 	}
 	return nil
 }
@@ -60,7 +48,7 @@ func (t *benchmark) measureTypicalRates(ctx context.Context, systems ...systemUn
 // measureAtRate writes to the running system r at d.Rate, and stores CPU time and latencies in the result d. It first
 // warms up caches and query plans, for a third of the measured time.
 func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r runningSystem) error {
-	lasts := t.Duration("duration") / time.Duration(len(typicalWriteRates))
+	lasts := t.results.Duration / time.Duration(len(typicalWriteRates))
 	if _, err := t.sendTimedWrites(ctx, r, d.Rate, lasts/3); err != nil {
 		return err
 	}

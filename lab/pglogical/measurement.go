@@ -21,10 +21,11 @@ import (
 // links.
 type measurement struct {
 	System string `json:"system"`
-	Round  int    `json:"round"` // 0 during the search for the best client count
+	Round  int    `json:"round"`
 	load.Trial
+	P50           time.Duration `json:"p50_ns"`
 	P99           time.Duration `json:"p99_ns"`         // p99 latency of requests or transactions in the slowest region
-	DifferingKeys int           `json:"differing_keys"` // keys that differ between regions, from all loads since the system started
+	DifferingKeys int           `json:"differing_keys"` // keys that differ between regions, counted after the last load of a turn
 }
 
 // replicationKeptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
@@ -32,17 +33,13 @@ func (m *measurement) replicationKeptUp() bool {
 	return len(m.LinksWithRisingLag()) == 0 && m.DrainedInTime()
 }
 
-// describeClients formats the number of clients and their rate limit, if any.
-func (m *measurement) describeClients() string {
-	if m.Load.Rate == 0 {
-		return fmt.Sprint(m.Load.Connections)
-	}
-	return fmt.Sprintf("%d at %.0f/s", m.Load.Connections, m.Load.Rate)
-}
+func (m *measurement) p50Millis() float64 { return 1000 * m.P50.Seconds() }
+func (m *measurement) p99Millis() float64 { return 1000 * m.P99.Seconds() }
 
 // measure sends the load l to the running system r while sampling its replication lag, and then waits for replication
 // to finish.
-func (t *benchmark) measure(ctx context.Context, name string, r runningSystem, l load.Load) (*measurement, error) {
+func (t *benchmark) measure(ctx context.Context, r turn, l load.Load) (*measurement, error) {
+	l.Seed = 1000*l.Seed + l.Connections + l.RowsPerRequest // so that a load does not replay the keys of the one before
 	regions := t.BaseTopology().RegionNames()
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
@@ -58,7 +55,7 @@ func (t *benchmark) measure(ctx context.Context, name string, r runningSystem, l
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	m := &measurement{System: name, P99: responses.P99, Trial: load.Trial{
+	m := &measurement{System: r.system, Round: r.round, P50: responses.P50, P99: responses.P99, Trial: load.Trial{
 		Load: l, Elapsed: responses.Elapsed, AchievedRate: responses.Rate(), Writes: responses.Writes, Failed: responses.Failed(),
 		Links: []load.LinkStats{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
@@ -67,7 +64,7 @@ func (t *benchmark) measure(ctx context.Context, name string, r runningSystem, l
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		m.DrainTime, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
-	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.RowsPerRequest,
+	t.Logf("%-9s %d clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", r.system, l.Connections, l.RowsPerRequest,
 		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.replicationKeptUp()), 1000*m.Links[0].Lag.Summary.Median, m.FormatDrainTime())
 	return m, err
 }

@@ -17,7 +17,7 @@ import (
 // pangeaSystem returns the Pangea side of the comparison: a fresh world whose regions are loaded directly by wrk.
 func pangeaSystem(l *experiment.Lab) systemUnderTest {
 	return systemUnderTest{
-		name: pangeaName, clientCountsToTry: []int{32, 64, 128, 256}, batchClientCountsToTry: []int{4, 8, 16, 32},
+		name: pangeaName,
 		withInstance: func(ctx context.Context, do func(runningSystem) error) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxIdleConns}, Timeout: 10 * time.Second}

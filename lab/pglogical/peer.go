@@ -15,7 +15,7 @@ import (
 // pglogicalSystem returns the baseline of the comparison: a fresh mesh with one node per region, loaded by pgbench.
 func pglogicalSystem(l *experiment.Lab, bin postgres.Binaries) systemUnderTest {
 	return systemUnderTest{
-		name: baselineName, clientCountsToTry: []int{4, 8, 16, 32}, batchClientCountsToTry: []int{1, 2, 4, 8},
+		name: baselineName,
 		withInstance: func(ctx context.Context, do func(runningSystem) error) error {
 			return withMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.BaseTopology(), func(m *mesh) error { return do(m) })
 		},

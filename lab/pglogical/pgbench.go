@@ -22,8 +22,8 @@ import (
 // maxRowsPerTransaction limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
 const maxRowsPerTransaction = 127
 
-// sendLoad runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
-// counted.
+// sendLoad runs one single-threaded pgbench per node, without a rate limit. Deadlocked transactions are retried, and
+// permanent failures are counted.
 func (m *mesh) sendLoad(ctx context.Context, l load.Load) (sum load.ResponseStats, err error) {
 	dir, err := os.MkdirTemp("", "pangea-pgbench-")
 	if err != nil {
@@ -60,10 +60,7 @@ func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed in
 		"--no-vacuum", "--protocol", "prepared", "--file", filepath.Join(dir, "script"),
 		"--client", strconv.Itoa(l.Connections), "--jobs", "1", "--time", strconv.Itoa(int(l.Duration.Seconds())),
 		"--random-seed", strconv.Itoa(seed), "--max-tries", "10",
-		"--log", "--log-prefix", log, "--sampling-rate", "0.1",
-	}
-	if l.Rate > 0 {
-		args = append(args, "--rate", strconv.FormatFloat(l.Rate/float64(l.RowsPerRequest*len(m.nodes)), 'f', -1, 64))
+		"--log", "--log-prefix", log, "--sampling-rate", fmt.Sprint(min(1, 0.1*float64(l.RowsPerRequest))),
 	}
 	cmd := exec.CommandContext(ctx, m.bin.Path("pgbench"), append(args, dsn)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach pgbench only through ctx
@@ -74,7 +71,7 @@ func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed in
 	done, errDone := parseCount(printed, "number of transactions actually processed")
 	failed, errFailed := parseCount(printed, "number of failed transactions")
 	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.RowsPerRequest), Errors: map[string]uint64{"transactions": failed}}
-	a.P99, err = p99FromLogs(log, l.Rate > 0)
+	a.P50, a.P99, err = latenciesFromLogs(log)
 	return a, errors.Join(errDone, errFailed, err)
 }
 
@@ -86,44 +83,30 @@ func parseCount(printed []byte, label string) (uint64, error) {
 	return strconv.ParseUint(string(found[1]), 10, 64)
 }
 
-// p99FromLogs returns the p99 transaction latency from the pgbench logs whose names start with prefix. It excludes the time by
-// which a rate-limited transaction started late.
-func p99FromLogs(prefix string, rateLimited bool) (time.Duration, error) {
+// latenciesFromLogs returns quantiles of transaction latency from the pgbench logs whose names start with prefix.
+func latenciesFromLogs(prefix string) (p50, p99 time.Duration, err error) {
 	files, err := filepath.Glob(prefix + ".*")
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	var times []int64
+	var times []time.Duration
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
-			return 0, fmt.Errorf("read latencies: %w", err)
+			return 0, 0, fmt.Errorf("read latencies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
-			if us, ok := parseLatency(strings.Fields(line), rateLimited); ok {
-				times = append(times, us)
+			var client, transaction, micros int64
+			if _, err := fmt.Sscan(line, &client, &transaction, &micros); err == nil { // a failed transaction has a word for its time
+				times = append(times, time.Duration(micros)*time.Microsecond)
 			}
 		}
 	}
 	if len(times) == 0 {
-		return 0, errors.New("it logged no transactions")
+		return 0, 0, errors.New("it logged no transactions")
 	}
 	slices.Sort(times)
-	return time.Duration(times[(len(times)-1)*99/100]) * time.Microsecond, nil
-}
-
-// parseLatency returns the latency in microseconds from the third field of a pgbench log line. In a rate-limited run it
-// subtracts the schedule lag, which is the seventh field.
-func parseLatency(words []string, rateLimited bool) (us int64, ok bool) {
-	if len(words) < 3 || rateLimited && len(words) < 7 {
-		return 0, false // truncated line
-	}
-	total, err := strconv.ParseInt(words[2], 10, 64) // a failed transaction has a word instead of a number
-	if err != nil || !rateLimited {
-		return total, err == nil
-	}
-	late, err := strconv.ParseInt(words[6], 10, 64)
-	return total - late, err == nil
+	return times[(len(times)-1)/2], times[(len(times)-1)*99/100], nil
 }
 
 // pgbenchScript returns a pgbench script that upserts the given number of rows in one statement, which is the cheapest way.

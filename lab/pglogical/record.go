@@ -3,6 +3,7 @@ package pglogical
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pangea-db/pangea/lab/load"
@@ -15,7 +16,7 @@ type comparison struct {
 	Duration           time.Duration      `json:"duration_ns"` // duration of one measurement
 	RowsPerBatch       int                `json:"batch"`
 	RoundCount         int                `json:"wanted"` // number of rounds requested
-	TuningRuns         []*measurement     `json:"search"`
+	Search             []*measurement     `json:"search"`
 	Rounds             []*measurement     `json:"rounds"`
 	TypicalRateResults []*fixedRateResult `json:"everyday"`
 }
@@ -23,19 +24,21 @@ type comparison struct {
 // The names of the systems.
 const pangeaName, baselineName = "Pangea", "pglogical"
 
-// minSpeedup is the throughput that Pangea must sustain, as a multiple of pglogical's.
-const minSpeedup = 2
+// targetRatio returns the throughput that Pangea must reach under l as a multiple of pglogical's, or 0 if there is no target.
+func targetRatio(l load.Load) float64 {
+	if l.RowsPerRequest > 1 {
+		return 2
+	}
+	return map[int]float64{1: 0.4, 4: 0.6, 16: 1.2, 64: 2}[l.Connections]
+}
 
-const methodDescription = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as possible:
-Pangea by wrk straight at the regions, and a mesh of pglogical (last_update_wins) by pgbench, with the client
-count that is best for each. In a round a system that does not keep up with its clients is measured again at nine tenths of its pace,
-until it does, %d times at most. Both have the same Postgres with the same settings, to which the mesh adds
-what logical replication needs, and the same links by toxiproxy. Each measurement starts from nothing, alone on the machine, for %v.
-Flat: in the last two thirds of the load the slope of the lag is not above 0 within its 95 %% interval, and
-the last write has arrived everywhere within %v of the end; one in forty that are flat is not called so, by chance. Only
-what is flat counts; of a round in which the peer never is, its slowest measurement does. The lag is that of the link that is furthest behind, with the
-one-way delay, and up to 100 ms of the probe's own interval, in it. A batch is a request to /batch, and a transaction of one statement to
-pgbench; its p99 is that of the whole.`
+const methodDescription = `Both systems get the same number of clients in every region, and each client waits for its response (closed loop). Keys are Zipf %g over %d.
+wrk sends half increments and half profile writes straight to Pangea's regions. pgbench sends upserts to a mesh of pglogical (last_update_wins).
+A batch is one request of profile writes to /batch, or one statement. Both have the same Postgres with the same settings, to which the mesh adds
+what logical replication needs, and the same links by toxiproxy. They take turns: each starts from nothing, alone on the machine, is warmed up,
+and takes each load for %v. Figures are the median and range of the rounds. Writes/s are those acknowledged in all regions; latencies are of whole requests
+in the slowest region. The lag is flat if its slope in the last two thirds of a load is not above 0 within its 95 %% interval, and the last write has
+arrived everywhere within %v. A rate without flat lag may not be sustainable.`
 
 const typicalRatesDescription = `Upserts of one row, Zipf %g over %d keys, in all regions by turns, at rates that a world has all day: Pangea straight at
 the regions, and a mesh of pglogical (last_update_wins), whose subscribers commit without waiting for their disk. Both have the same Postgres with the same
@@ -45,13 +48,10 @@ machine, and is measured at each rate for %v.`
 func (c *comparison) buildRecord() *report.Record {
 	r := &report.Record{
 		Title:       "Pangea against " + baselineName,
-		Description: fmt.Sprintf(methodDescription, load.ZipfExponent, load.DefaultKeyCount, maxAttempts, c.Duration, load.MaxDrainTime),
+		Description: fmt.Sprintf(methodDescription, load.ZipfExponent, load.DefaultKeyCount, c.Duration, load.MaxDrainTime),
 		RawData:     c,
 	}
-	if len(c.Rounds) == 0 {
-		r.Description = fmt.Sprintf(typicalRatesDescription, load.ZipfExponent, load.DefaultKeyCount, c.Duration/3)
-	}
-	for _, m := range slices.Concat(c.TuningRuns, c.Rounds) {
+	for _, m := range slices.Concat(c.Search, c.Rounds) {
 		if m.System == pangeaName {
 			r.AcknowledgedWrites += m.Writes
 		}
@@ -62,99 +62,107 @@ func (c *comparison) buildRecord() *report.Record {
 		}
 	}
 	if len(c.TypicalRateResults) > 0 {
-		r.Tables = append(r.Tables, c.typicalRatesTable(r))
+		r.Name, r.Tables = "everyday", []report.Table{c.typicalRatesTable(r)}
+		r.Description = fmt.Sprintf(typicalRatesDescription, load.ZipfExponent, load.DefaultKeyCount, c.Duration/time.Duration(len(typicalWriteRates)))
+		return r
 	}
-	for _, rows := range []int{1, c.RowsPerBatch} {
-		if len(c.Rounds) == 0 {
-			break
-		}
-		r.Tables = append(r.Tables, c.table(rows))
-		c.addAssertions(r, rows)
+	r.Tables = []report.Table{c.clientsTable(r), c.latencyLimitTable()}
+	r.Charts = []report.Chart{
+		c.chart("Throughput", report.Axis{Label: "writes/s"}, (*measurement).Rate),
+		c.chart("p99 of a write", report.Axis{Label: "ms", LogScale: true}, (*measurement).p99Millis),
 	}
-	if len(c.TuningRuns) > 0 {
-		r.Tables = append(r.Tables, tuningRunsTable(c.TuningRuns))
-	}
+	c.assertReplicated(r)
 	return r
 }
 
-func batchSizeCaption(rows int) string {
-	if rows == 1 {
-		return "single writes"
+// roundsByLoad returns the named system's measurements, grouped by load in the order of a turn.
+func (c *comparison) roundsByLoad(name string) [][]*measurement {
+	own := slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name })
+	groups := make([][]*measurement, len(own)/c.RoundCount)
+	for i, m := range own {
+		groups[i%len(groups)] = append(groups[i%len(groups)], m)
 	}
-	return fmt.Sprintf("batches of %d rows", rows)
+	return groups
 }
 
-func (c *comparison) table(rows int) report.Table {
+// clientsTable compares the systems under each load, and adds the claims about their ratios to r.
+func (c *comparison) clientsTable(r *report.Record) report.Table {
+	t := report.Table{Header: []string{"clients per region", "system", "writes/s", "p50 ms", "p99 ms", "lag flat", "failed"}}
+	baseline := c.roundsByLoad(baselineName)
+	for i, rounds := range c.roundsByLoad(pangeaName) {
+		l := rounds[0].Load
+		label := fmt.Sprint(l.Connections)
+		if l.RowsPerRequest > 1 {
+			label += fmt.Sprintf(", in batches of %d", l.RowsPerRequest)
+		}
+		ratio := addLoadRow(&t, label, rounds) / addLoadRow(&t, label, baseline[i])
+		cell := fmt.Sprintf("%.2f", ratio)
+		if target := targetRatio(l); target > 0 {
+			r.AssertSpeed(ratio >= target, fmt.Sprintf("clients per region %s: Pangea takes at least %g times the writes of %s", label, target, baselineName), "%s times", cell)
+			cell += fmt.Sprintf(" (target %g)", target)
+		}
+		t.Add("", "ratio", cell)
+	}
+	return t
+}
+
+// addLoadRow adds the rounds of one system under one load to t, and returns their median rate.
+func addLoadRow(t *report.Table, label string, rounds []*measurement) float64 {
+	flat, failed := 0, uint64(0)
+	for _, m := range rounds {
+		if failed += m.Failed; m.replicationKeptUp() {
+			flat++
+		}
+	}
+	rate := trend.SummariseBy(rounds, (*measurement).Rate)
+	t.Add(label, rounds[0].System, rate.FormatRange("%.0f"), trend.SummariseBy(rounds, (*measurement).p50Millis).FormatRange("%.1f"),
+		trend.SummariseBy(rounds, (*measurement).p99Millis).FormatRange("%.1f"), fmt.Sprintf("%d of %d", flat, len(rounds)), failed)
+	return rate.Median
+}
+
+// latencyLimitTable shows each system's highest rate of single writes within the latencyLimit.
+func (c *comparison) latencyLimitTable() report.Table {
 	t := report.Table{
-		Caption: batchSizeCaption(rows),
-		Header:  []string{"system", "round", "clients", "writes/s", "flat", "p99 ms", "lag p50 ms", "lag slope ms/s", "drain", "keys differ", "failed"},
+		Caption: fmt.Sprintf("The highest rate of single writes with a p99 below %v, at these client counts and up to %d more between them; 0 if there is none.", latencyLimit, bisectionSteps),
+		Header:  []string{"system", "writes/s", "clients per region, by round"},
 	}
 	for _, name := range []string{pangeaName, baselineName} {
-		for _, m := range c.measurementsOf(name, rows) {
-			lag := m.Links[0].Lag
-			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.replicationKeptUp()), report.Milliseconds(m.P99),
-				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Regression.FormatSlope("%.2f", 1000), m.FormatDrainTime(), m.DifferingKeys, m.Failed)
+		rates, clients := make([]float64, c.RoundCount), slices.Repeat([]string{"none"}, c.RoundCount)
+		for _, m := range slices.Concat(c.Rounds, c.Search) {
+			if i := m.Round - 1; m.System == name && m.Load.RowsPerRequest == 1 && m.withinLatencyLimit() && m.Rate() > rates[i] {
+				rates[i], clients[i] = m.Rate(), fmt.Sprint(m.Load.Connections)
+			}
 		}
-		sustained := "none flat"
-		if s := trend.Summarise(c.sustainedRates(name, rows)); s.Count > 0 {
-			sustained = s.FormatRange("%.0f")
-		}
-		t.Add(name, "median", "", sustained)
-	}
-	t.Add("ratio", "", "", c.formatThroughputRatio(rows))
-	return t
-}
-
-func tuningRunsTable(tried []*measurement) report.Table {
-	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
-	for _, m := range tried {
-		t.Add(m.System, m.Load.RowsPerRequest, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.replicationKeptUp()), report.Milliseconds(m.P99), m.FormatDrainTime())
+		t.Add(name, trend.Summarise(rates).FormatRange("%.0f"), strings.Join(clients, ", "))
 	}
 	return t
 }
 
-// measurementsOf returns the measurements of the named system with the given batch size, from all rounds.
-func (c *comparison) measurementsOf(name string, rows int) []*measurement {
-	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.RowsPerRequest != rows })
+// chart plots the median of a figure of single writes against the number of clients.
+func (c *comparison) chart(title string, y report.Axis, figure func(*measurement) float64) report.Chart {
+	chart := report.Chart{Title: title, X: report.Axis{Label: "clients per region", LogScale: true}, Y: y}
+	for _, name := range []string{pangeaName, baselineName} {
+		single := slices.DeleteFunc(c.roundsByLoad(name), func(rounds []*measurement) bool { return rounds[0].Load.RowsPerRequest > 1 })
+		curve := report.CurveOf(name, single, func(rounds []*measurement) (x, y float64) {
+			return float64(rounds[0].Load.Connections), trend.SummariseBy(rounds, figure).Median
+		})
+		curve.ShowPoints = true
+		chart.Curves = append(chart.Curves, curve)
+	}
+	return chart
 }
 
-// sustainedRates returns the write rate at which the named system's replication kept up in each round. If it never kept
-// up, Pangea's round is omitted, whereas pglogical is credited with its slowest attempt.
-func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
-	of := c.measurementsOf(name, rows)
-	for i, m := range of {
-		last := i == len(of)-1 || of[i+1].Round != m.Round
-		if m.replicationKeptUp() || last && name == baselineName {
-			rates = append(rates, m.AchievedRate)
+// assertReplicated adds the claims that Pangea acknowledged and replicated all writes.
+func (c *comparison) assertReplicated(r *report.Record) {
+	late, failed, differing := 0, map[string]uint64{}, map[string]int{}
+	for _, m := range slices.Concat(c.Rounds, c.Search) {
+		failed[m.System] += m.Failed
+		differing[m.System] += m.DifferingKeys
+		if m.System == pangeaName && !m.DrainedInTime() {
+			late++
 		}
 	}
-	return rates
-}
-
-// throughputRatio returns Pangea's median sustained rate divided by pglogical's, or 0 if either has none.
-func (c *comparison) throughputRatio(rows int) float64 {
-	pangea, other := trend.Summarise(c.sustainedRates(pangeaName, rows)), trend.Summarise(c.sustainedRates(baselineName, rows))
-	if other.Count == 0 {
-		return 0
-	}
-	return pangea.Median / other.Median
-}
-
-func (c *comparison) formatThroughputRatio(rows int) string {
-	if ratio := c.throughputRatio(rows); ratio > 0 {
-		return fmt.Sprintf("%.2f", ratio)
-	}
-	return "none: the lag of Pangea was never flat"
-}
-
-// addAssertions adds assertions about throughput and convergence at the given batch size to the result record r.
-func (c *comparison) addAssertions(r *report.Record, rows int) {
-	r.AssertTiming(c.throughputRatio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", batchSizeCaption(rows), minSpeedup, baselineName), "ratio %s", c.formatThroughputRatio(rows))
-	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)
-	for _, m := range c.measurementsOf(pangeaName, rows) {
-		differing += m.DifferingKeys
-		drain = max(drain, m.DrainTime)
-	}
-	r.AssertTiming(flat == c.RoundCount, batchSizeCaption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
-	r.Assert(differing == 0, batchSizeCaption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
+	r.AssertSpeed(late == 0, fmt.Sprintf("all regions of Pangea have all writes %v after each load", load.MaxDrainTime), "%d loads took longer", late)
+	load.AssertNoFailures(r, failed[pangeaName])
+	r.Assert(differing[pangeaName] == 0, "no key of Pangea differs in the end", "%d keys; %d of %s", differing[pangeaName], differing[baselineName], baselineName)
 }

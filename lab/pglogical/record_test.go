@@ -2,66 +2,57 @@ package pglogical
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/lab/load"
-	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// flat and growing are measurements of a system that keeps up, and of one that does not.
-func flat(system string, clients int, rate float64) *measurement {
-	return &measurement{System: system, Trial: load.Trial{
-		Load: load.Load{RowsPerRequest: 1, Connections: clients}, AchievedRate: rate, DrainTime: time.Second,
-		Links: []load.LinkStats{{Lag: trend.Series{Regression: trend.Regression{HasConfidenceInterval: true, SlopeLowerBound: -1, SlopeUpperBound: 1, DegreesOfFreedom: 100}}}},
+func measured(system string, round, clients int, rate float64, p99Millis int) *measurement {
+	return &measurement{System: system, Round: round, P99: time.Duration(p99Millis) * time.Millisecond, Trial: load.Trial{
+		Load: load.Load{RowsPerRequest: 1, Connections: clients}, AchievedRate: rate, Writes: 1,
 	}}
 }
 
-func growing(system string, clients int, rate float64) *measurement {
-	m := flat(system, clients, rate)
-	m.Links[0].Lag.Regression.SlopeLowerBound = 0.1
-	return m
-}
-
-func TestChoose_TheMostThatIsFlat(t *testing.T) {
-	slow := flat("a", 64, 9000)
-	slow.DrainTime = 3 * time.Second
-	for want, tried := range map[int][]*measurement{
-		16: {flat("a", 8, 5000), flat("a", 16, 6000), growing("a", 32, 8000), slow},
-		32: {growing("a", 16, 6000), growing("a", 32, 8000)},
-		8:  {growing("a", 4, 9000), flat("a", 8, 1)},
+func TestNextClientCount_BisectsAtTheLatencyLimit(t *testing.T) {
+	for _, c := range []struct {
+		p99ByClients map[int]int
+		want         int
+	}{
+		{map[int]int{1: 2, 4: 9, 16: 20, 64: 50}, 8},
+		{map[int]int{4: 9, 8: 15, 16: 20}, 6},
+		{map[int]int{4: 30, 16: 14, 64: 50}, 32},
+		{map[int]int{1: 2, 2: 20}, 0},
+		{map[int]int{4: 20, 16: 30}, 0},
+		{map[int]int{4: 2, 16: 3}, 0},
 	} {
-		if got := bestMeasurement(tried).Load.Connections; got != want {
-			t.Errorf("chose %d clients, want %d", got, want)
+		var tried []*measurement
+		for clients, p99 := range c.p99ByClients {
+			tried = append(tried, measured(pangeaName, 1, clients, 1, p99))
+		}
+		if got := nextClientCount(tried); got != c.want {
+			t.Errorf("%v: got %d, want %d", c.p99ByClients, got, c.want)
 		}
 	}
 }
 
-// in has measurements made in a round.
-func in(round int, all ...*measurement) []*measurement {
-	for i := range all {
-		all[i].Round = round
+func TestComparison_AtEqualClientCounts(t *testing.T) {
+	c := &comparison{RoundCount: 2, Search: []*measurement{measured(pangeaName, 2, 2, 800, 14)}, Rounds: []*measurement{
+		measured(pangeaName, 1, 1, 400, 5), measured(pangeaName, 1, 4, 1000, 20),
+		measured(baselineName, 1, 1, 1000, 15), measured(baselineName, 1, 4, 2000, 20),
+		measured(baselineName, 2, 1, 1000, 1), measured(baselineName, 2, 4, 2000, 9),
+		measured(pangeaName, 2, 1, 600, 5), measured(pangeaName, 2, 4, 1200, 20),
+	}}
+	r := c.buildRecord()
+	if missed := r.FailedAssertions(); len(missed) != 1 || missed[0].Observed != "0.55 times" {
+		t.Errorf("got %+v, want only the target at 4 clients missed", missed)
 	}
-	return all
-}
-
-// What keeps up counts. A round without it counts for the peer, at its slowest, and not
-// for Pangea.
-func TestComparison_FavoursThePeer(t *testing.T) {
-	c := &comparison{RoundCount: 3, RowsPerBatch: 100, Rounds: slices.Concat(
-		in(1, flat(pangeaName, 1, 9000)), in(2, growing(pangeaName, 1, 90000), flat(pangeaName, 1, 8000)), in(3, growing(pangeaName, 1, 90000), growing(pangeaName, 1, 7000)),
-		in(1, flat(baselineName, 1, 4000)), in(2, growing(baselineName, 1, 4500), growing(baselineName, 1, 4250)), in(3, growing(baselineName, 1, 5100), flat(baselineName, 1, 4600)),
-	)}
-	if got := c.throughputRatio(1); got != 2 {
-		t.Errorf("got a ratio of %v, want 8500 to 4250", got)
+	want := [][]string{{pangeaName, "600 (400 to 800)", "1, 2"}, {baselineName, "1000 (0 to 2000)", "none, 4"}}
+	if got := r.Tables[1].Rows; !slices.EqualFunc(got, want, slices.Equal) {
+		t.Errorf("got the highest rates %q, want %q", got, want)
 	}
-	if got := c.throughputRatio(100); got != 0 {
-		t.Errorf("got a ratio of %v of nothing", got)
-	}
-	claims := c.buildRecord().Assertions
-	if !claims[0].Passed || !strings.Contains(claims[0].Observed, "2.00") || claims[1].Passed {
-		t.Errorf("got %+v, want 2.00, and the second broken by the round in which nothing is flat", claims[:2])
+	if got := r.Charts[0].Curves[0].Points; len(got) != 2 || got[1].X != 4 || got[1].Y != 1100 {
+		t.Errorf("got the curve %v, want it to end at 4 clients and 1100 writes/s", got)
 	}
 }
 
