@@ -13,7 +13,7 @@ import (
 // owners lists the packages that may import a dependency, by its import path's
 // prefix. All others reach it through them.
 var owners = map[string][]string{
-	"github.com/jackc/":                          {"github.com/pangea-db/pangea/region/store", "github.com/pangea-db/pangea/internal/testkit/regiontest", "github.com/pangea-db/pangea/internal/testkit/simulation"},
+	"github.com/jackc/":                          {"github.com/pangea-db/pangea/region/store", "github.com/pangea-db/pangea/internal/bulk", "github.com/pangea-db/pangea/internal/testkit/regiontest", "github.com/pangea-db/pangea/internal/testkit/simulation"},
 	"github.com/nats-io/":                        {"github.com/pangea-db/pangea/region/stream", "github.com/pangea-db/pangea/internal/testkit/regiontest", "github.com/pangea-db/pangea/lab/meter"},
 	"github.com/Shopify/toxiproxy/":              {"github.com/pangea-db/pangea/chaos/links", "github.com/pangea-db/pangea/cmd/toxiproxy", "github.com/pangea-db/pangea/internal/testkit/linktest"},
 	"github.com/valyala/fasthttp":                {"github.com/pangea-db/pangea/internal/httpserver", "github.com/pangea-db/pangea/region/api", "github.com/pangea-db/pangea/router", "github.com/pangea-db/pangea/gen/client", "github.com/pangea-db/pangea/internal/testkit/simulation"},
@@ -30,7 +30,7 @@ var owners = map[string][]string{
 var layers = [][]string{
 	{"crdt", "internal/format"},
 	{
-		"internal/build", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
+		"internal/build", "internal/bulk", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
 		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
 	},
 	{"region", "internal/probe"},

@@ -65,7 +65,9 @@ type batchRequest struct {
 // parseNextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
 // were any.
 func (b *batchRequest) parseNextChunk(n int) bool {
-	b.chunkLines = b.chunkLines[:0]
+	if b.chunkLines = b.chunkLines[:0]; b.chunkLines == nil {
+		b.chunkLines = make([]batchLine, 0, min(n, 1+bytes.Count(b.unparsedBody, []byte{'\n'})))
+	}
 	for len(b.unparsedBody) > 0 && len(b.chunkLines) < n {
 		var text []byte
 		text, b.unparsedBody, _ = bytes.Cut(b.unparsedBody, []byte{'\n'})

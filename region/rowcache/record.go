@@ -43,6 +43,9 @@ type Rows[R any] map[string][]Row[R]
 
 // cachedRecord holds all rows of one key. If they exceed the size limits it holds none, and tooLarge is set.
 type cachedRecord[R any] struct {
+	// key is the cache's own copy of the key. Assigning to a map replaces the stored key, and the caller's string would
+	// keep a whole log entry in memory.
+	key      string
 	rows     []Row[R] // sorted by name
 	bytes    int
 	tooLarge bool

@@ -201,11 +201,11 @@ func (t *Table[K, R]) get(key string) (o cachedRecord[R], known bool) {
 
 func (t *Table[K, R]) put(key string, o cachedRecord[R]) {
 	was, there := t.youngGeneration[key]
-	if !there {
-		key = strings.Clone(key)
+	if o.key = was.key; !there {
+		o.key = strings.Clone(key)
 		t.youngGenerationBytes += keyOverheadBytes + len(key)
 	}
-	t.youngGeneration[key] = o
+	t.youngGeneration[o.key] = o
 	t.youngGenerationBytes += o.bytes - was.bytes
 	if t.youngGenerationBytes > maxCacheGenerationBytes {
 		t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = make(map[string]cachedRecord[R], len(t.youngGeneration)), t.youngGeneration, 0

@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"maps"
+	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -20,8 +21,21 @@ func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 		return region.Result{}, fmt.Errorf("%w: %s", region.ErrOverflow, w.Key)
 	}
 	result := p.emit(region.Event{Kind: region.CounterSet, Key: w.Key, PN: pn})
-	result.Value = cell.New.Value().String()
+	result.Value = formatCounter(cell.New)
 	return result, nil
+}
+
+// formatCounter returns the counter's value in decimal. It uses a big integer only if the sum overflows.
+func formatCounter(shares crdt.Shares) string {
+	var sum int64
+	for _, s := range shares {
+		part := s.Left().P - s.Left().N
+		if (sum+part > sum) != (part > 0) {
+			return shares.Value().String()
+		}
+		sum += part
+	}
+	return strconv.FormatInt(sum, 10)
 }
 
 func (counterRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -53,7 +54,7 @@ type dataClassStore interface {
 	// cached.
 	queueReads(b *pgx.Batch, rows *state.Rows)
 	// queueWrites queues the statements that store the changed rows.
-	queueWrites(b *pgx.Batch, rows *state.Rows)
+	queueWrites(b *bulk.Batch, rows *state.Rows)
 	// snapshotRows yields the rows in a key range, sorted as state.Row specifies. It omits keys pinned to this region,
 	// which must not leave it.
 	snapshotRows(s *Snapshot, keys keyRange) iter.Seq2[state.Row, error]

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"time"
-
-	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -51,14 +49,14 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	if c.LocalEntry != nil {
 		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
 	}
-	// Postgres runs a pipelined batch as one implicit transaction, so BEGIN and COMMIT are not needed.
-	batch := &pgx.Batch{}
+	batch := &w.batch
+	batch.Reset()
 	w.queueLogHeadUpdate(batch, next)
 	version := w.queueRowWrites(batch, c.Rows)
 	queueLedgerDelta(batch, c.LedgerDelta)
 	queueEntryInserts(batch, c.entries())
 	queuePositionUpserts(batch, c.Positions)
-	if err := w.checkCommitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	if err := w.checkCommitOutcome(w.send(ctx, batch)); err != nil {
 		if errors.Is(err, ErrUnknownOutcome) || errors.Is(err, region.ErrFenced) {
 			w.store.cache.Clear() // The database may have changed, so any cached row may be stale.
 		}
@@ -87,55 +85,33 @@ func (w *Session) appliedVectorAfter(c *Commit, next LogHead) crdt.Vector {
 	return v
 }
 
-// advanceLogHeadSQL updates log_head. If another process has written, it aborts the transaction by calling the SQL
-// function advance_head (I12). The call is conditional because it slows a small transaction by 10%.
-const advanceLogHeadSQL = `update log_head set
-	cycle = case when epoch = $1 and cycle = $2 then cycle + 1 else advance_head($1, $2, $3, $4, $5, $6, $7)::text::bigint end,
-	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`
-
-func (w *Session) queueLogHeadUpdate(b *pgx.Batch, next LogHead) {
-	b.Queue(advanceLogHeadSQL, w.head.Origin.Epoch, w.head.CommitCount, [16]byte(w.id), next.Seq, next.Ordinal, next.Checksum[:], next.MaxPurgedStamp)
+// send commits b. Postgres runs a pipelined batch as one implicit transaction, so BEGIN and COMMIT are not needed.
+func (w *Session) send(ctx context.Context, b *bulk.Batch) error {
+	if w.headLocation.versionsAccumulate {
+		return b.Send(ctx, w.conn, bulk.NewestFirst)
+	}
+	err := b.Send(ctx, w.conn, bulk.InsertNew)
+	if err != nil && isUniqueViolation(err) { // The cache does not know of rows that somebody has inserted by hand.
+		return b.Send(ctx, w.conn, bulk.OnConflict)
+	}
+	return err
 }
 
 var (
-	insertEntries   = newInsertStatement("entry", "origin text, seq bigint, first_ordinal bigint, events int, committed_at timestamptz, payload bytea", "")
-	upsertPositions = newInsertStatement("positions", "origin text, stored bigint, checksum bytea, applied bigint, ordinal bigint",
-		"on conflict (origin) do update set stored = excluded.stored, checksum = excluded.checksum, applied = excluded.applied, ordinal = excluded.ordinal")
+	insertEntries   = bulk.Insert("entry", "origin text, seq bigint, first_ordinal bigint, events bigint, committed_at timestamptz, payload bytea")
+	upsertPositions = bulk.Upsert("positions", "origin text", "stored bigint, checksum bytea, applied bigint, ordinal bigint")
 )
 
-func queueEntryInserts(b *pgx.Batch, entries []*region.Entry) {
-	if len(entries) == 0 {
-		return
-	}
-	var in struct {
-		origin       []string
-		seq, ordinal []uint64
-		events       []int
-		at           []time.Time
-		payload      [][]byte
-	}
+func queueEntryInserts(b *bulk.Batch, entries []*region.Entry) {
 	for _, e := range entries {
-		in.origin, in.seq = append(in.origin, e.Origin.String()), append(in.seq, e.Seq)
-		in.ordinal, in.events = append(in.ordinal, e.FirstOrdinal), append(in.events, len(e.Events))
-		in.at, in.payload = append(in.at, e.CommittedAt), append(in.payload, e.Payload)
+		b.Add(insertEntries, e.Origin.String(), e.Seq, e.FirstOrdinal, int64(len(e.Events)), e.CommittedAt, e.Payload)
 	}
-	insertEntries.queue(b, in.origin, in.seq, in.ordinal, in.events, in.at, in.payload)
 }
 
-func queuePositionUpserts(b *pgx.Batch, positions map[crdt.Origin]region.LogProgress) {
-	if len(positions) == 0 {
-		return
-	}
-	var c struct {
-		origins                  []string
-		stored, applied, ordinal []uint64
-		checksums                [][]byte
-	}
+func queuePositionUpserts(b *bulk.Batch, positions map[crdt.Origin]region.LogProgress) {
 	for origin, p := range positions {
-		c.origins, c.checksums = append(c.origins, origin.String()), append(c.checksums, p.Checksum[:])
-		c.stored, c.applied, c.ordinal = append(c.stored, p.Stored), append(c.applied, p.Applied), append(c.ordinal, p.Ordinal)
+		b.Add(upsertPositions, origin.String(), p.Stored, p.Checksum[:], p.Applied, p.Ordinal)
 	}
-	upsertPositions.queue(b, c.origins, c.stored, c.checksums, c.applied, c.ordinal)
 }
 
 // preparePartitions creates the log partitions that c's entries need, and splits partitions that are full.

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -45,47 +46,42 @@ func (s *Store) Counter(ctx context.Context, key string) (value string, err erro
 }
 
 var (
-	upsertCounters = newInsertStatement("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
-		`on conflict (key, origin) do update set p = excluded.p, n = excluded.n,
-			taken_p = excluded.taken_p, taken_n = excluded.taken_n, born = excluded.born, ended = excluded.ended`)
-	deleteCounters = deleteSQL("counter", "key text, origin text")
+	upsertCounters = bulk.Upsert("counter", "key text, origin text", "p bigint, n bigint, born bigint, taken_p bigint, taken_n bigint, ended text")
+	// upsertUndeletedCounters omits the columns that only deletions change.
+	upsertUndeletedCounters = bulk.Upsert("counter", "key text, origin text", "p bigint, n bigint, born bigint")
+	deleteCounters          = bulk.Delete("counter", "key text, origin text")
 )
 
-// counterRowBatch collects rows of the counter table, one slice per column, for a bulk statement.
-type counterRowBatch struct {
-	keys, originLogs                                             []string
-	increments, decrements, deletedIncrements, deletedDecrements []int64
-	firstWriteSeqs                                               []uint64
-	deletionVectors                                              []*string
-}
-
-func (c *counterRowBatch) add(key string, origin crdt.Origin, s crdt.Share) {
-	c.keys, c.originLogs = append(c.keys, key), append(c.originLogs, origin.String())
-	c.increments, c.decrements = append(c.increments, s.Left().P), append(c.decrements, s.Left().N)
-	c.deletedIncrements, c.deletedDecrements = append(c.deletedIncrements, s.Taken.P), append(c.deletedDecrements, s.Taken.N)
-	c.firstWriteSeqs, c.deletionVectors = append(c.firstWriteSeqs, s.Born), append(c.deletionVectors, vectorOrNull(s.Ended))
-}
-
-func putCounters(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
-	var put, gone counterRowBatch
+func putCounters(b *bulk.Batch, cells map[string]*state.RowChange[crdt.Shares]) {
 	for key, cell := range cells {
-		for origin, share := range cell.Old {
+		if remaining := putShares(b, key, cell); remaining == len(cell.Old) {
+			continue
+		}
+		for origin := range cell.Old {
 			if _, remains := cell.New[origin]; !remains {
-				gone.add(key, origin, share)
-			}
-		}
-		for origin, share := range cell.New {
-			if !share.Equal(cell.Old[origin]) {
-				put.add(key, origin, share)
+				b.Add(deleteCounters, key, origin.String())
 			}
 		}
 	}
-	if len(gone.keys) > 0 {
-		b.Queue(deleteCounters, gone.keys, gone.originLogs)
+}
+
+// putShares queues the changed shares of a counter, and returns how many of its old shares remain.
+func putShares(b *bulk.Batch, key string, cell *state.RowChange[crdt.Shares]) (remaining int) {
+	undeleted := func(s crdt.Share) bool { return s.Taken == crdt.PN{} && s.Ended == nil }
+	for origin, s := range cell.New {
+		old, existed := cell.Old[origin]
+		if existed {
+			remaining++
+		}
+		switch {
+		case s.Equal(old):
+		case undeleted(s) && undeleted(old):
+			b.Put(upsertUndeletedCounters, !existed, key, origin.String(), s.P, s.N, s.Born)
+		default:
+			b.Add(upsertCounters, key, origin.String(), s.Left().P, s.Left().N, s.Born, s.Taken.P, s.Taken.N, vectorOrNull(s.Ended))
+		}
 	}
-	if len(put.keys) > 0 {
-		upsertCounters.queue(b, put.keys, put.originLogs, put.increments, put.decrements, put.deletedIncrements, put.deletedDecrements, put.firstWriteSeqs, put.deletionVectors)
-	}
+	return remaining
 }
 
 // scanCounters calls visit once per counter in rows. The columns are key, origin and the fields of crdt.Share.

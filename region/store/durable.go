@@ -25,7 +25,7 @@ type lastDurableCommit struct {
 }
 
 // selectLastCommit selects the ID of the session that committed last, and the commit count.
-const selectLastCommit = "select writer, cycle from log_head where one"
+const selectLastCommit = "select writer, cycle from " + newestHeadSQL
 
 // writerReconnectTimeout bounds how long readers wait for the writer to reconnect.
 const writerReconnectTimeout = time.Second

@@ -6,9 +6,8 @@ import (
 	"maps"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -99,7 +98,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 		ended[old.Origin] = region.LogProgress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
 	next := LogHead{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, MaxPurgedStamp: old.MaxPurgedStamp, CommitCount: old.CommitCount + 1, MaxAppliedFormat: old.MaxAppliedFormat}
-	batch := &pgx.Batch{}
+	batch := &bulk.Batch{}
 	w.queueLogHeadUpdate(batch, old)
 	queuePositionUpserts(batch, ended)
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.databaseIdentitySQL,
@@ -107,7 +106,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	account := w.escrowAccount.ForNewLog(next.Origin)
 	batch.Queue(upsertEscrowAccount, account.Name.Epoch, account.BalanceVerified, next.CommitCount)
 	batch.Queue(upsertSyncedWithPeers, w.syncedWithPeers, next.CommitCount)
-	if err := w.checkCommitOutcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
+	if err := w.checkCommitOutcome(w.send(ctx, batch)); err != nil {
 		return err
 	}
 	maps.Copy(w.positions, ended)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -82,21 +83,14 @@ func queueReadErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.E
 	})
 }
 
-var upsertErasures = newInsertStatement("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
+var upsertErasures = bulk.UpsertWith("erasure", "id text", "stage bigint, state text", `stage = excluded.stage, state = excluded.state,
 	since = case when erasure.stage = excluded.stage then erasure.since else clock_timestamp() end`)
 
-func putErasures(b *pgx.Batch, cells map[string]*state.RowChange[*region.Erasure]) {
-	var (
-		ids, states []string
-		stages      []int16
-	)
+func putErasures(b *bulk.Batch, cells map[string]*state.RowChange[*region.Erasure]) {
 	for id, cell := range cells {
 		if cell.New != cell.Old {
-			ids, stages, states = append(ids, id), append(stages, int16(cell.New.Stage)), append(states, cell.New.String())
+			b.Add(upsertErasures, id, int64(cell.New.Stage), cell.New.String())
 		}
-	}
-	if len(ids) > 0 {
-		upsertErasures.queue(b, ids, stages, states)
 	}
 }
 

@@ -59,6 +59,10 @@ func isFunctionUnavailable(err error) bool {
 	return slices.Contains([]string{"42501", "55000", "0A000"}, asPgError(err).Code)
 }
 
+func isUniqueViolation(err error) bool {
+	return IsStatementError(err) && asPgError(err).Code == "23505"
+}
+
 func lockTimedOut(err error) bool { return asPgError(err).Code == "55P03" }
 
 // asPgError returns the Postgres error in err's chain, or an empty PgError if there is none.

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -78,7 +79,7 @@ func (w recordMemberLister) FirstMembers(limits map[region.Ref]int) (map[region.
 
 // queueRowWrites queues the statements that store the changed rows. It returns the schema version that the database will
 // have after the commit.
-func (w *Session) queueRowWrites(b *pgx.Batch, rows *state.Rows) int32 {
+func (w *Session) queueRowWrites(b *bulk.Batch, rows *state.Rows) int32 {
 	s, version := w.store, w.schemaVersion
 	if rows.NewestAppliedFormat > w.head.MaxAppliedFormat {
 		s.mayHaveDeletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -64,36 +65,22 @@ func (h handleStore) queueReads(b *pgx.Batch, rows *state.Rows) {
 	})
 }
 
-var upsertHandles = newInsertStatement("handle", "name text, claimant text, reserved text, "+versionColumns,
-	"on conflict (name) do update set claimant = excluded.claimant, reserved = excluded.reserved, "+setVersionColumnsSQL)
+var (
+	upsertHandles = bulk.Upsert("handle", "name text", "claimant text, reserved text, "+versionColumns)
+	deleteHandles = bulk.Delete("handle", "name text")
+)
 
-func putHandles(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Register]) {
-	var (
-		c, gone             registerRowBatch
-		claimants, reserved []*string
-	)
+func putHandles(b *bulk.Batch, cells map[string]*state.RowChange[crdt.Register]) {
 	for name, cell := range cells {
-		switch held := region.ParseHandleState(cell.New); {
-		case cell.New.Empty():
-			gone.addIfChanged(name, "", cell)
-		case cell.New.Meta != cell.Old.Meta:
-			c.addIfChanged(name, "", cell)
-			claimants, reserved = append(claimants, nullIfEmpty(held.Claimant)), append(reserved, nullIfEmpty(string(held.ReservedFor)))
+		switch r := cell.New; {
+		case r.Meta == cell.Old.Meta:
+		case r.Empty():
+			b.Add(deleteHandles, name)
+		default:
+			held := region.ParseHandleState(r)
+			b.Add(upsertHandles, name, bulk.NullIfEmpty(held.Claimant), bulk.NullIfEmpty(string(held.ReservedFor)), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
 		}
 	}
-	if len(gone.keys) > 0 {
-		b.Queue(deleteSQL("handle", "name text"), gone.keys)
-	}
-	if len(c.keys) > 0 {
-		upsertHandles.queue(b, c.keys, claimants, reserved, c.timestamps, c.originLogs, c.entrySeqs, c.eventOrdinals)
-	}
-}
-
-func nullIfEmpty(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return new(s)
 }
 
 // Handle reads who holds or has reserved a handle (unique name). It returns the zero value if the handle has no row.

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -47,9 +48,11 @@ func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.
 	})
 }
 
+var insertIdempotency = bulk.Insert("idempotency", "key text, hash bytea, outcome bigint, value text, vector text, position text, seq bigint")
+
 // queueWriteIdempotency queues an insert of the result for each new idempotency key. The request's flags are appended
 // to its hash as one byte, which older builds ignore.
-func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
+func queueWriteIdempotency(b *bulk.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	for key, cell := range cells {
 		if cell.Old.KeyAlreadyUsed() || !cell.New.KeyAlreadyUsed() {
 			continue
@@ -58,7 +61,6 @@ func queueWriteIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state
 		if r.Position.Seq != 0 {
 			origin = r.Position.Origin.String()
 		}
-		b.Queue(`insert into idempotency (key, hash, outcome, value, vector, position, seq) values ($1, $2, $3, $4, $5, $6, $7)`,
-			key, append(cell.New.Hash[:], byte(cell.New.Flags)), int16(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
+		b.Add(insertIdempotency, key, append(cell.New.Hash[:], byte(cell.New.Flags)), int64(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
 	}
 }

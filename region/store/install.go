@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -32,9 +33,9 @@ func (w *Session) BeginSnapshotInstall(ctx context.Context) (*SnapshotInstallTx,
 	}
 	w.store.cache.Clear() // The snapshot may change any row.
 	j := &SnapshotInstallTx{session: w, tx: tx}
-	batch := &pgx.Batch{}
-	batch.Queue(enableSeqScan)
+	batch := &bulk.Batch{}
 	w.queueLogHeadUpdate(batch, w.head)
+	batch.Queue(enableSeqScan)
 	if err := j.send(ctx, batch); err != nil {
 		j.Rollback(ctx)
 		return nil, err
@@ -52,7 +53,7 @@ func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
 
 // WriteRows stores rows that were merged with the snapshot, and adds ledgerDelta to the audit counts of writes.
 func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, ledgerDelta *state.LedgerDelta) error {
-	batch := &pgx.Batch{}
+	batch := &bulk.Batch{}
 	j.session.queueRowWrites(batch, rows)
 	j.maxRowFormat = max(j.maxRowFormat, rows.NewestAppliedFormat)
 	queueLedgerDelta(batch, ledgerDelta)
@@ -66,16 +67,16 @@ func (j *SnapshotInstallTx) StoreEntries(ctx context.Context, entries []*region.
 			return err
 		}
 	}
-	batch := &pgx.Batch{}
+	batch := &bulk.Batch{}
 	queueEntryInserts(batch, entries)
 	return j.send(ctx, batch)
 }
 
-func (j *SnapshotInstallTx) send(ctx context.Context, batch *pgx.Batch) error {
+func (j *SnapshotInstallTx) send(ctx context.Context, batch *bulk.Batch) error {
 	if batch.Len() == 0 {
 		return nil
 	}
-	return classifyCommitError(j.tx.SendBatch(ctx, batch).Close())
+	return classifyCommitError(batch.Send(ctx, j.tx.Conn(), bulk.OnConflict))
 }
 
 // Commit stores the new log positions and commits the snapshot installation.
@@ -84,7 +85,7 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *pgx.Batch) error {
 // superseded write, and each row that it added counts as a committed write.
 func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, maxPurgedStamp crdt.Stamp) error {
 	w := j.session
-	batch := &pgx.Batch{}
+	batch := &bulk.Batch{}
 	queueDeleteEntriesBeforeGaps(batch, w.positions, logs)
 	queuePositionUpserts(batch, logs)
 	batch.Queue("update log_head set clock = $1", maxPurgedStamp)
@@ -108,7 +109,7 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 
 // queueDeleteEntriesBeforeGaps keeps the stored logs contiguous. If a snapshot skips ahead in a log, the skipped
 // entries are never fetched, so the entries before them are deleted.
-func queueDeleteEntriesBeforeGaps(b *pgx.Batch, from, to map[crdt.Origin]region.LogProgress) {
+func queueDeleteEntriesBeforeGaps(b *bulk.Batch, from, to map[crdt.Origin]region.LogProgress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
 			b.Queue("delete from "+logEntriesSQL(log)+" and seq <= $1", stored)

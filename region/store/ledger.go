@@ -7,7 +7,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
 )
 
 // liveRowsCTE returns the common table expression "live", which counts the existing rows by data class and by the log
@@ -76,4 +78,28 @@ func valueJSON(class string, value *string) json.RawMessage {
 	}
 	text, _ := json.Marshal(*value) // Marshaling a string cannot fail.
 	return text
+}
+
+var (
+	incrementLedger = bulk.Increment("ledger", "origin text, class text",
+		"committed bigint, merged bigint, superseded bigint, concurrent bigint, clock_skew bigint, removed bigint, lost bigint")
+	insertConflicts = bulk.Insert("conflicts", "class text, key text, field text, reason text, "+
+		"lost_value text, lost_stamp bigint, lost_origin text, lost_seq bigint, lost_ordinal bigint, "+
+		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint")
+)
+
+// queueLedgerDelta queues the statements that store a transaction's audit data: its write counts and conflicts (I9).
+func queueLedgerDelta(b *bulk.Batch, delta *state.LedgerDelta) {
+	for key, n := range delta.EventCounts {
+		b.Add(incrementLedger, key.Origin.String(), key.Class.String(), n.Committed, n.Merged, n.Superseded, n.Concurrent, n.ClockSkew, n.Removed, n.Lost)
+	}
+	for _, c := range delta.Conflicts {
+		lost, won := c.Loser, c.Winner
+		b.Add(insertConflicts, c.Class.String(), c.Key, bulk.NullIfEmpty(c.Name), c.Verdict.String(),
+			valueOrNull(lost), int64(lost.Stamp), lost.Origin.String(), lost.Seq, lost.Ordinal,
+			valueOrNull(won), int64(won.Stamp), won.Origin.String(), won.Seq, won.Ordinal)
+	}
+	if delta.DeleteAllConflicts {
+		b.Queue("delete from conflicts")
+	}
 }

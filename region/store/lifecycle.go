@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -25,7 +26,9 @@ func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	return &lifecycleTable{
 		tableLayout:  tableLayout{class: class, table: rows},
 		readBatcher:  readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
-		rowChangesOf: cells, queueChangedRows: func(b *pgx.Batch, cells map[string]*state.RowChange[state.Lifecycle]) { putLifecycles(b, class, cells) },
+		rowChangesOf: cells, queueChangedRows: func(b *bulk.Batch, cells map[string]*state.RowChange[state.Lifecycle]) {
+			putLifecycles(b, class, cells)
+		},
 		selectDigestRowsSQL: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + whereIsExpiryRow,
 	}
 }
@@ -75,30 +78,19 @@ func scanLifecycles(rows pgx.Rows, visit func(key, name string, l state.Lifecycl
 }
 
 var (
-	upsertLifecycles = newInsertStatement("life", "class text, key text, part text, value text, "+versionColumns, "on conflict (class, key, part) do update set value = excluded.value, "+setVersionColumnsSQL)
-	deleteLifecycles = deleteSQL("life", "class text, key text, part text")
+	upsertLifecycles = bulk.Upsert("life", "class text, key text, part text", "value text, "+versionColumns)
+	deleteLifecycles = bulk.Delete("life", "class text, key text, part text")
 )
 
-func putLifecycles(b *pgx.Batch, class region.Class, cells map[string]*state.RowChange[state.Lifecycle]) {
-	var put, gone struct {
-		registerRowBatch
-		classes []string
-	}
+func putLifecycles(b *bulk.Batch, class region.Class, cells map[string]*state.RowChange[state.Lifecycle]) {
 	for key, cell := range cells {
 		for part, r := range state.ChangedLifecycleRows(&cell.Old, &cell.New) {
-			to := &put
 			if r.Empty() {
-				to = &gone
+				b.Add(deleteLifecycles, class.String(), key, part)
+			} else {
+				b.Add(upsertLifecycles, class.String(), key, part, valueOrNull(r), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
 			}
-			to.classes, to.keys, to.fields = append(to.classes, class.String()), append(to.keys, key), append(to.fields, part)
-			to.addValue(r)
 		}
-	}
-	if len(gone.keys) > 0 {
-		b.Queue(deleteLifecycles, gone.classes, gone.keys, gone.fields)
-	}
-	if len(put.keys) > 0 {
-		upsertLifecycles.queue(b, put.classes, put.keys, put.fields, put.values, put.timestamps, put.originLogs, put.entrySeqs, put.eventOrdinals)
 	}
 }
 

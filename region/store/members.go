@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -73,7 +74,7 @@ func rowCollector[R any](cells map[state.Member]*state.RowChange[R]) func(key, n
 }
 
 // queueGCSweepDeletes queues a statement that purges the soft-deleted rows that garbage collection has selected.
-func (c *dataClassStores) queueGCSweepDeletes(b *pgx.Batch, rows *state.Rows) {
+func (c *dataClassStores) queueGCSweepDeletes(b *bulk.Batch, rows *state.Rows) {
 	sql, args := c.gcSweepQuery(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
 	b.Queue("delete from "+c.layoutOf(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)
 }

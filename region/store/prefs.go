@@ -3,9 +3,8 @@ package store
 import (
 	"context"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -51,23 +50,18 @@ func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, o
 }
 
 var (
-	upsertPrefs = newInsertStatement("prefs", "key text, field text, value text, "+versionColumns, "on conflict (key, field) do update set value = excluded.value, "+setVersionColumnsSQL)
-	deletePrefs = deleteSQL("prefs", "key text, field text")
+	upsertPrefs = bulk.Upsert("prefs", "key text, field text", "value text, "+versionColumns)
+	deletePrefs = bulk.Delete("prefs", "key text, field text")
 )
 
-func putPrefs(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Register]) {
-	var c, gone registerRowBatch
+func putPrefs(b *bulk.Batch, cells map[state.Member]*state.RowChange[crdt.Register]) {
 	for m, cell := range cells {
-		if cell.New.Empty() {
-			gone.addIfChanged(m.Key, m.Name, cell)
-		} else {
-			c.addIfChanged(m.Key, m.Name, cell)
+		switch r := cell.New; {
+		case r.Meta == cell.Old.Meta:
+		case r.Empty():
+			b.Add(deletePrefs, m.Key, m.Name)
+		default:
+			b.Add(upsertPrefs, m.Key, m.Name, valueOrNull(r), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
 		}
-	}
-	if len(gone.keys) > 0 {
-		b.Queue(deletePrefs, gone.keys, gone.fields)
-	}
-	if len(c.keys) > 0 {
-		upsertPrefs.queue(b, c.keys, c.fields, c.values, c.timestamps, c.originLogs, c.entrySeqs, c.eventOrdinals)
 	}
 }

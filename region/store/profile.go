@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -20,7 +21,7 @@ func newProfileTable(s *Store) *classTable[string, crdt.Register] {
 			selectForReportViewSQL: "select key, " + valueAsJSONB + " as value, " + stampToTimestampSQL("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
 		readBatcher:  readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1)", scan: scanRegisters},
-		rowChangesOf: cells, queueChangedRows: newRegisterWriter("profile", "key", "value"), toSnapshotRow: rowFromRegister,
+		rowChangesOf: cells, queueChangedRows: putProfiles, toSnapshotRow: rowFromRegister,
 		selectKeyRangeSQL:   rows + whereInRange("profile", "key") + " order by key",
 		selectDigestRowsSQL: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
 	}
@@ -32,4 +33,21 @@ func (s *Store) Profile(ctx context.Context, key string) (value string, ok bool,
 		value, ok = r.Value, true
 	})
 	return value, ok, err
+}
+
+var (
+	upsertProfiles = bulk.Upsert("profile", "key text", "value text, "+versionColumns)
+	deleteProfiles = bulk.Delete("profile", "key text")
+)
+
+func putProfiles(b *bulk.Batch, cells map[string]*state.RowChange[crdt.Register]) {
+	for key, cell := range cells {
+		switch r := cell.New; {
+		case r.Meta == cell.Old.Meta:
+		case r.Empty():
+			b.Add(deleteProfiles, key)
+		default:
+			b.Put(upsertProfiles, cell.Old.Empty(), key, valueOrNull(r), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
+		}
+	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -36,8 +37,10 @@ type LogHead struct {
 type Session struct {
 	store                *Store
 	conn                 *pgx.Conn
-	id                   uuid.UUID // session ID, stored in log_head.writer by each commit
-	standbyWaitCancelled bool      // whether a commit may have missed the synchronous standby
+	id                   uuid.UUID  // session ID, stored in log_head.writer by each commit
+	batch                bulk.Batch // reused by each commit
+	headLocation         headLocation
+	standbyWaitCancelled bool // whether a commit may have missed the synchronous standby
 
 	head                   LogHead
 	schemaVersion          int32 // lower bound of the database's schema version
@@ -72,7 +75,6 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 	} else if err != nil {
 		return nil, wrapUnavailable("connect the writer", err)
 	}
-	registerFastArrayCodec(w.conn.TypeMap())
 	if err := w.open(ctx, timeout); err != nil {
 		w.Close()
 		return nil, err
@@ -217,11 +219,6 @@ func (w *Session) WasCommitted(e *region.Entry, head LogHead) (bool, error) {
 		return false, nil
 	}
 	return false, ErrUnknownOutcome
-}
-
-// Ping checks that the connection is alive, and hence that the session still holds the lock.
-func (w *Session) Ping(ctx context.Context) error {
-	return wrapUnavailable("ping", w.conn.Ping(ctx))
 }
 
 // loadLogHead reads the position of the region's own log, or initializes it in a new database. A new database may be

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -66,23 +67,15 @@ func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err er
 	return stock, err
 }
 
-func putStocks(b *pgx.Batch, cells map[string]*state.RowChange[crdt.Stock]) {
-	var (
-		keys, accounts, moves, others, logs []string
-		totals                              []int64
-	)
+var upsertStocks = bulk.Upsert("stock", "key text, till text, move text, other text, log text", "total bigint")
+
+func putStocks(b *bulk.Batch, cells map[string]*state.RowChange[crdt.Stock]) {
 	for key, cell := range cells {
 		for line, total := range cell.New {
-			if total == cell.Old[line] {
-				continue
+			if total != cell.Old[line] {
+				b.Add(upsertStocks, key, line.Till.String(), string(line.Move), logName(line.Other), line.Log.String(), total)
 			}
-			keys, accounts, moves = append(keys, key), append(accounts, line.Till.String()), append(moves, string(line.Move))
-			others, logs, totals = append(others, logName(line.Other)), append(logs, line.Log.String()), append(totals, total)
 		}
-	}
-	if len(keys) > 0 {
-		newInsertStatement("stock", "key text, till text, move text, other text, log text, total bigint",
-			"on conflict (key, till, move, other, log) do update set total = excluded.total").queue(b, keys, accounts, moves, others, logs, totals)
 	}
 }
 

@@ -75,10 +75,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	pool.MaxConns, pool.MinConns = maxReadConnections, 1
 	pool.HealthCheckPeriod = 5 * time.Second
 	pool.BeforeConnect = cfg.reloadConnConfig
-	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error {
-		registerFastArrayCodec(conn.TypeMap())
-		return enforceSettings(ctx, conn)
-	}
+	pool.AfterConnect = enforceSettings
 	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textPreloadSemaphore: make(chan struct{}, maxConcurrentQueriesPerTable), pageReadSlots: make(chan struct{}, maxConcurrentPageReads)}
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -16,7 +17,7 @@ type classTable[K comparable, R any] struct {
 	tableLayout
 	readBatcher[K, R]
 	rowChangesOf     func(*state.Rows) map[K]*state.RowChange[R]
-	queueChangedRows func(*pgx.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
+	queueChangedRows func(*bulk.Batch, map[K]*state.RowChange[R]) // queues the statements that store the changed rows
 	toSnapshotRow    func(R) state.Row
 
 	selectTagsOrFieldsSQL string // query for some of the tags or fields of records; "" for data classes that have neither
@@ -24,7 +25,7 @@ type classTable[K comparable, R any] struct {
 	selectDigestRowsSQL   string // query for each row's key and the text to hash when regions are compared
 }
 
-func (t *classTable[K, R]) queueWrites(b *pgx.Batch, rows *state.Rows) {
+func (t *classTable[K, R]) queueWrites(b *bulk.Batch, rows *state.Rows) {
 	t.queueChangedRows(b, t.rowChangesOf(rows))
 }
 
@@ -84,4 +85,16 @@ func (t *classTable[K, R]) forEachDigestRow(ctx context.Context, tx pgx.Tx, visi
 		return nil
 	})
 	return err
+}
+
+// selectMembersSQL returns a query for tags or fields of records. It selects the first $2 rows of each key in $1. It
+// also selects specific tags or fields, whose keys and names are in the parallel arrays $3 and $4.
+func selectMembersSQL(table, member, columns string) string {
+	return fmt.Sprintf(`
+		select t.* from unnest($1::text[]) as whole(key) cross join lateral (
+			select %[3]s from %[1]s where %[1]s.key = whole.key order by %[2]s limit $2) t
+		union
+		select t.* from unnest($3::text[], $4::text[]) as want(key, member) cross join lateral (
+			select %[3]s from %[1]s where %[1]s.key = want.key and %[1]s.%[2]s = want.member offset 0) t
+		order by key, %[2]s`, table, member, columns)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 	"github.com/pangea-db/pangea/region/state"
@@ -48,35 +49,23 @@ func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error)
 }
 
 var (
-	upsertTags = newInsertStatement("tags", "key text, tag text, origin text, ordinal bigint, seq bigint",
-		"on conflict (key, tag, origin) do update set ordinal = excluded.ordinal, seq = excluded.seq")
-	deleteTags = deleteSQL("tags", "key text, tag text, origin text")
+	upsertTags = bulk.Upsert("tags", "key text, tag text, origin text", "ordinal bigint, seq bigint")
+	deleteTags = bulk.Delete("tags", "key text, tag text, origin text")
 )
 
 // putTags queues the inserts and deletes for the changed tags. A tag has one row for each log that added it.
-func putTags(b *pgx.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
-	var put, gone struct {
-		keys, tags, origins []string
-		ordinals, seqs      []uint64
-	}
+func putTags(b *bulk.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) {
 	for m, cell := range cells {
 		for _, d := range cell.Old {
 			if !slices.ContainsFunc(cell.New, func(now crdt.Dot) bool { return now.Origin == d.Origin }) {
-				gone.keys, gone.tags, gone.origins = append(gone.keys, m.Key), append(gone.tags, m.Name), append(gone.origins, d.Origin.String())
+				b.Add(deleteTags, m.Key, m.Name, d.Origin.String())
 			}
 		}
 		for _, d := range cell.New {
 			if !slices.Contains(cell.Old, d) {
-				put.keys, put.tags, put.origins = append(put.keys, m.Key), append(put.tags, m.Name), append(put.origins, d.Origin.String())
-				put.ordinals, put.seqs = append(put.ordinals, d.Ordinal), append(put.seqs, d.Seq)
+				b.Add(upsertTags, m.Key, m.Name, d.Origin.String(), d.Ordinal, d.Seq)
 			}
 		}
-	}
-	if len(gone.keys) > 0 {
-		b.Queue(deleteTags, gone.keys, gone.tags, gone.origins)
-	}
-	if len(put.keys) > 0 {
-		upsertTags.queue(b, put.keys, put.tags, put.origins, put.ordinals, put.seqs)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -79,25 +80,6 @@ func parseCharID(s string) (id text.ID, err error) {
 	return id, err
 }
 
-// textRunBatch collects rows of the text_run table, one slice per column, for a bulk statement.
-type textRunBatch struct {
-	keys, originLogs, values                            []string
-	sortPositions                                       []int64
-	firstCharNumbers, insertionSeqs                     []uint64
-	removalVectors, precedingCharIDs, authorSeenVectors []*string
-}
-
-func (c *textRunBatch) addID(key string, id text.ID) {
-	c.keys, c.originLogs, c.firstCharNumbers = append(c.keys, key), append(c.originLogs, logName(id.Origin)), append(c.firstCharNumbers, id.N)
-}
-
-func (c *textRunBatch) add(key string, r *text.Run) {
-	c.addID(key, r.ID)
-	c.sortPositions, c.values, c.insertionSeqs = append(c.sortPositions, r.Place), append(c.values, r.Text), append(c.insertionSeqs, r.Seq)
-	c.removalVectors, c.authorSeenVectors = append(c.removalVectors, vectorOrNull(r.Removed)), append(c.authorSeenVectors, vectorOrNull(r.Seen))
-	c.precedingCharIDs = append(c.precedingCharIDs, nullIfEmpty(formatCharID(r.After)))
-}
-
 // logName returns the name of the log o for an SQL column, or "" for the zero Origin.
 func logName(o crdt.Origin) string {
 	if o == (crdt.Origin{}) {
@@ -106,36 +88,27 @@ func logName(o crdt.Origin) string {
 	return o.String()
 }
 
-func vectorOrNull(v crdt.Vector) *string {
+func vectorOrNull(v crdt.Vector) bulk.NullableText {
 	if v == nil {
-		return nil
+		return bulk.NullableText{Null: true}
 	}
-	return new(v.String())
+	return bulk.NullableText{Text: v.String()}
 }
 
 var (
-	upsertTextRuns = newInsertStatement("text_run", "key text, place bigint, origin text, letter bigint, value text, seq bigint, removed text, after text, seen text",
-		`on conflict (key, origin, letter) do update set place = excluded.place, value = excluded.value, seq = excluded.seq,
-			removed = excluded.removed, after = excluded.after, seen = excluded.seen`)
-	deleteTextRuns = deleteSQL("text_run", "key text, origin text, letter bigint")
+	upsertTextRuns = bulk.Upsert("text_run", "key text, origin text, letter bigint", "place bigint, value text, seq bigint, removed text, after text, seen text")
+	deleteTextRuns = bulk.Delete("text_run", "key text, origin text, letter bigint")
 )
 
 // queueWrites queues the statements that store the changed text runs.
-func (t *textStore) queueWrites(b *pgx.Batch, rows *state.Rows) {
-	var gone, put textRunBatch
+func (t *textStore) queueWrites(b *bulk.Batch, rows *state.Rows) {
 	for key, doc := range rows.Text {
 		ids, runs := doc.Changes()
 		for _, id := range ids {
-			gone.addID(key, id)
+			b.Add(deleteTextRuns, key, logName(id.Origin), id.N)
 		}
-		for i := range runs {
-			put.add(key, &runs[i])
+		for _, r := range runs {
+			b.Add(upsertTextRuns, key, logName(r.ID.Origin), r.ID.N, r.Place, r.Text, r.Seq, vectorOrNull(r.Removed), bulk.NullIfEmpty(formatCharID(r.After)), vectorOrNull(r.Seen))
 		}
-	}
-	if len(gone.keys) > 0 {
-		b.Queue(deleteTextRuns, gone.keys, gone.originLogs, gone.firstCharNumbers)
-	}
-	if len(put.keys) > 0 {
-		upsertTextRuns.queue(b, put.keys, put.sortPositions, put.originLogs, put.firstCharNumbers, put.values, put.insertionSeqs, put.removalVectors, put.precedingCharIDs, put.authorSeenVectors)
 	}
 }

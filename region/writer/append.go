@@ -147,6 +147,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedVectorAfter(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.MaxPurgedStamp, w.cfg.Clock)
+	p.Entry.Events = make([]region.Event, 0, len(g.writes))
 	p.Now, p.ActiveErasures, view = now, w.activeErasures, w.tracker.View()
 	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.purgedTextDeletions
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
