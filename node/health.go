@@ -50,11 +50,11 @@ func (n *Node) describePinMissingFromTopology(view position.View) (detail, remed
 // topologyWithAllPins returns the current topology with all pins (key prefixes confined to one region) that this region
 // enforces, including those that topology.yaml does not list.
 func (n *Node) topologyWithAllPins() *topology.Topology {
-	view := n.tracker.View()
-	if len(view.Pins()) == 0 {
+	pins := n.tracker.Pins()
+	if len(pins) == 0 {
 		return n.topology.Load()
 	}
 	pinned := *n.topology.Load()
-	pinned.Pins = view.Pins()
+	pinned.Pins = pins
 	return &pinned
 }

@@ -150,10 +150,11 @@ func (f *Feed) newNotification(e *region.Entry, applied crdt.Vector, now time.Ti
 	})}
 }
 
-// addWatcherCount adds delta to the number of watchers and to its gauge.
-func (f *Feed) addWatcherCount(delta int) {
+// addWatcherCount adds delta to the number of watchers and to its gauge, and returns the new number.
+func (f *Feed) addWatcherCount(delta int) int {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()
 	f.watcherCount += delta
 	f.metrics.watchers.Add(float64(delta))
+	return f.watcherCount
 }

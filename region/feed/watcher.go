@@ -16,6 +16,10 @@ const (
 	maxBacklogAge  = 30 * time.Second
 )
 
+// heartbeatStagger is how much earlier each watcher gets its first heartbeat than the previous watcher. Thousands that
+// connect together would otherwise get all their heartbeats together, and writes would wait behind them.
+const heartbeatStagger = 7 * time.Millisecond
+
 // endReason says why a watcher's feed has ended. Its values are metric labels.
 type endReason string
 
@@ -41,11 +45,12 @@ type Watcher struct {
 	startVector crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
 	wake        chan struct{} // signalled when the backlog grows or the feed ends
 
-	sentUpTo           crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
-	clientResumeVector crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
-	out                eventWriter
-	checkStillAllowed  func() error
-	lastHeartbeat      time.Time
+	sentUpTo            crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
+	clientResumeVector  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
+	out                 eventWriter
+	checkStillAllowed   func() error
+	lastHeartbeat       time.Time
+	firstHeartbeatAfter time.Duration
 
 	// Feed.mu guards the remaining fields.
 	backlog               []*notification
@@ -57,7 +62,7 @@ type Watcher struct {
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
 func (f *Feed) Watch(prefixes []string) *Watcher {
 	w := &Watcher{feed: f, filter: newKeyFilter(prefixes), wake: make(chan struct{}, 1)}
-	f.addWatcherCount(1)
+	w.firstHeartbeatAfter = f.cfg.HeartbeatInterval - time.Duration(f.addWatcherCount(1)-1)*heartbeatStagger%f.cfg.HeartbeatInterval
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.dispatchQueue() // drain the queue, so that the watcher starts after every acknowledged write
@@ -117,7 +122,7 @@ func (w *Watcher) wakeSender() {
 func (w *Watcher) Send(ctx context.Context, to io.Writer, startEventData []byte, checkStillAllowed func() error) error {
 	w.out, w.checkStillAllowed, w.lastHeartbeat = eventWriter{w: to, heartbeatsAsEvents: w.HeartbeatsAsEvents}, checkStillAllowed, time.Now()
 	err := w.sendStartOrCatchUp(ctx, startEventData)
-	for timer := time.NewTimer(w.feed.cfg.HeartbeatInterval); err == nil; {
+	for timer := time.NewTimer(w.firstHeartbeatAfter); err == nil; {
 		select {
 		case <-ctx.Done():
 			return nil

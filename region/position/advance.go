@@ -3,6 +3,7 @@ package position
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -13,6 +14,11 @@ import (
 func (t *Tracker) RecordCommit(l *LocalState) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
+	if t.local != nil && time.Since(t.derivedStateUpdatedAt) < readinessTTL && t.writerError == "" && onlyAppended(t.local, l) {
+		t.recordLocalState(l)
+		t.signalChange()
+		return
+	}
 	if t.local != nil {
 		t.handleDatabaseChange(t.local, l)
 	}
@@ -26,13 +32,25 @@ func (t *Tracker) RecordCommit(l *LocalState) {
 	if lacks || t.local == nil || t.writerError != "" || t.local.Origin != l.Origin || t.local.OwnLogState != l.OwnLogState || t.local.DiskFull != l.DiskFull {
 		defer t.broadcastStatusChange()
 	}
-	t.local, t.deliveries.commitInDoubt = l, false
-	t.recentChecksums.add(l.Origin, l.Head)
-	t.recordHeartbeat()
+	t.recordLocalState(l)
 	t.updateDerivedState()
 	if lacks {
 		t.databaseRollbackCount++
 	}
+}
+
+func (t *Tracker) recordLocalState(l *LocalState) {
+	t.local, t.deliveries.commitInDoubt = l, false
+	t.recentChecksums.add(l.Origin, l.Head)
+	t.recordHeartbeat()
+}
+
+// onlyAppended reports whether a commit has added one entry to the region's own log, and changed nothing else. Such a
+// commit affects neither readiness nor the state that is derived from positions, so recent results remain valid.
+func onlyAppended(was, is *LocalState) bool {
+	return was.Origin == is.Origin && was.Head.Seq+1 == is.Head.Seq && len(was.Stored) == len(is.Stored) && !remoteLogsAdvanced(was, is) &&
+		was.OwnLogState == is.OwnLogState && was.RollbackSuspicion == is.RollbackSuspicion && was.DiskFull == is.DiskFull &&
+		was.InitialSyncDone == is.InitialSyncDone && was.World.Digest == is.World.Digest
 }
 
 // databaseLostData reports whether the database has lost log entries or its election vote between two states. A newly

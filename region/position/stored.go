@@ -29,8 +29,8 @@ func (v View) peersAckImmediately(vec crdt.Vector) bool {
 	return own && seq <= v.local.LastEntryNeedingAck.Seq
 }
 
-// checksumCacheSize is how many checksums of this region's log are cached. At 200 commits a second they cover 40 s, which is
-// longer than any request waits for a peer's acknowledgement.
+// checksumCacheSize is how many checksums of this region's log are cached. At 2,000 commits a second they cover 4 s, which
+// is longer than the interval between a peer's reports.
 const checksumCacheSize = 8192
 
 // checksumCache caches the checksums of the latest entries of this region's log, to validate peers' acknowledgements. A

@@ -20,8 +20,9 @@ type Tracker struct {
 	electionState         ElectionState // this region's election state, as sent in reports
 	lastProbe             Probe         // the last probe sent to the peers
 	reportNow             bool          // whether a change must be reported without delay
-	lastVectorWait        time.Time     // when a caller last had to wait for a version vector
-	savedPeerListOutdated bool          // whether the database's list of registered peers is outdated by a rollback
+	derivedStateUpdatedAt time.Time
+	lastVectorWait        time.Time // when a caller last had to wait for a version vector
+	savedPeerListOutdated bool      // whether the database's list of registered peers is outdated by a rollback
 
 	sharedState     atomic.Pointer[trackerState] // the immutable copy of the state that Views share, or nil after a change
 	cachedReadiness atomic.Pointer[Readiness]    // the last result of Readiness, or nil after a change
@@ -72,6 +73,11 @@ func (t *Tracker) lockedView() View { return View{&t.trackerState, time.Now(), t
 
 func (t *Tracker) wakeWaiters() {
 	t.cachedReadiness.Store(nil)
+	t.signalChange()
+}
+
+// signalChange wakes the waiters after a change that does not affect readiness.
+func (t *Tracker) signalChange() {
 	close(t.changed)
 	t.changed = make(chan struct{})
 }

@@ -9,6 +9,7 @@ import (
 // updateDerivedState recomputes all state that is derived from positions, and wakes the waiters.
 func (t *Tracker) updateDerivedState() {
 	v := t.lockedView()
+	t.derivedStateUpdatedAt = v.monotonicNow
 	t.updateAllReadySince(v)
 	t.updateOwnershipHandover(v)
 	t.updateStability(v)

@@ -34,9 +34,9 @@ func (t *Tracker) awaitsEntries() bool { return time.Since(t.lastVectorWait) < v
 // recordVectorWait records that a caller waits for entries of a peer. The first such wait is reported at once.
 func (t *Tracker) recordVectorWait() {
 	if !t.awaitsEntries() {
-		t.sharedState.Store(nil) // Views hold the channel that wakeWaiters replaces.
+		t.sharedState.Store(nil) // Views hold the channel that signalChange replaces.
 		t.reportNow = true
-		t.wakeWaiters()
+		t.signalChange()
 	}
 	t.lastVectorWait = time.Now()
 }

@@ -60,12 +60,12 @@ func (p *groupPacer) nextCommitAt() time.Time {
 // nextMergeAt returns the earliest start of the next merge of peers' entries. Client writes are more urgent, so the
 // pause is normally up to twice the last merge's CPU time.
 //
-// If hitSizeLimit is true, the region is catching up, and pauses only for waiting writes. Merges then get two thirds of
+// A region that is catching up pauses only for waiting writes. Merges then get two thirds of
 // the time, which is the peers' share of the writes among three regions.
-func nextMergeAt(start, end time.Time, minInterval time.Duration, events int, hitSizeLimit, writeWaits bool) time.Time {
+func nextMergeAt(start, end time.Time, minInterval time.Duration, events int, catchingUp, writeWaits bool) time.Time {
 	took, busy := end.Sub(start), estimateCPUTime(start, end, events)
 	switch {
-	case !hitSizeLimit:
+	case !catchingUp:
 		return start.Add(max(minInterval, took+min(2*busy, busy+minInterval)))
 	case writeWaits:
 		return end.Add(took / 2)

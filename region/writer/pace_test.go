@@ -44,8 +44,29 @@ func TestNext_PausesForWhatTheProcessorDid(t *testing.T) {
 		{100 * time.Millisecond, 10, 101 * time.Millisecond},
 	} {
 		start := time.Unix(0, 0)
-		if got := nextGroupCommitAt(start, start.Add(test.took), pace, test.writes).Sub(start); got != test.want {
+		var p groupPacer
+		p.expect(1)
+		p.schedule(start, start.Add(test.took), 0, test.writes)
+		if got := p.nextCommitAt().Sub(start); got != test.want {
 			t.Errorf("after %d writes that took %s the next group begins %s after the start of the last one, want %s", test.writes, test.took, got, test.want)
+		}
+	}
+}
+
+func TestGroupPacer_EndsThePauseWhenTheClientsAreBack(t *testing.T) {
+	start, took := time.Unix(0, 0), 300*time.Microsecond
+	for _, clients := range []int{1, 4} {
+		p := groupPacer{allArrived: make(chan struct{}, 1)}
+		p.expect(clients)
+		p.schedule(start, start.Add(took), 0, clients)
+		for back := range clients {
+			if got := p.nextCommitAt().Sub(start); got != groupWindow || len(p.allArrived) > 0 {
+				t.Errorf("with %d of %d clients back, the next commit starts after %s", back, clients, got)
+			}
+			p.countArrival()
+		}
+		if got := p.nextCommitAt().Sub(start); got != took || len(p.allArrived) == 0 {
+			t.Errorf("with all %d clients back, the next commit starts after %s", clients, got)
 		}
 	}
 }

@@ -87,8 +87,9 @@ func (w *Writer) canPiggybackMerge() bool {
 // scheduleNextMerge schedules the next merge of peers' entries, given the size in events and the start time of the merge that
 // has just finished.
 func (w *Writer) scheduleNextMerge(events int, start time.Time) {
-	w.pollQueues() // Pick up writes that arrived during the merge, because they delay the next merge.
-	if at := nextMergeAt(start, time.Now(), w.cfg.MinMergeInterval, events, w.lastMergeHitLimit, w.currentRequest != nil); at.After(w.nextMergeAt) {
+	w.pollQueues()                                                           // Pick up writes that arrived during the merge, because they delay the next merge.
+	catchingUp := w.lastMergeHitLimit || events >= w.cfg.MaxEventsPerMerge/2 // A single peer's backlog arrives in batches of half the limit.
+	if at := nextMergeAt(start, time.Now(), w.cfg.MinMergeInterval, events, catchingUp, w.currentRequest != nil); at.After(w.nextMergeAt) {
 		w.nextMergeAt = at
 	}
 }
