@@ -47,6 +47,7 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspectSeq u
 	for mustCheck := false; !mustCheck && err == nil; {
 		select {
 		case <-ctx.Done():
+			s.publishBeforeStopping(ctx, batch)
 			return 0, ctx.Err()
 		case <-check.C:
 			mustCheck = true
@@ -67,4 +68,14 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspectSeq u
 		batch = pendingBatch{firstSeq: next}
 	}
 	return suspectSeq, err
+}
+
+// finalPublishTimeout limits how long delayed entries hold up a shutdown.
+const finalPublishTimeout = 100 * time.Millisecond
+
+// publishBeforeStopping publishes the entries that were delayed, although ctx is cancelled.
+func (s *Shipper) publishBeforeStopping(ctx context.Context, batch pendingBatch) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finalPublishTimeout)
+	defer cancel()
+	_, _ = s.publish(ctx, batch.firstSeq, batch.entries) // After a failure, the next start ships them from the outbox.
 }

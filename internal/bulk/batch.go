@@ -86,6 +86,8 @@ func (b *Batch) Put(s *Statement, isNew bool, values ...any) {
 			at = len(b.queue)
 		}
 		b.queue = slices.Insert(b.queue, at, queued{statement: s})
+	} else if s.multi == "" {
+		panic("bulk: a second row was added for a statement that takes one")
 	}
 	start := len(b.data)
 	for _, v := range values {

@@ -45,8 +45,8 @@ func (t *Tracker) recordLocalState(l *LocalState) {
 	t.recordHeartbeat()
 }
 
-// onlyAppended reports whether a commit has added one entry to the region's own log, and changed nothing else. Such a
-// commit affects neither readiness nor the state that is derived from positions, so recent results remain valid.
+// onlyAppended reports whether a commit has added one entry to the region's own log, and changed no input of
+// readiness or of the state that is derived from positions. Recent results of both then remain valid.
 func onlyAppended(was, is *LocalState) bool {
 	return was.Origin == is.Origin && was.Head.Seq+1 == is.Head.Seq && len(was.Stored) == len(is.Stored) && !remoteLogsAdvanced(was, is) &&
 		was.OwnLogState == is.OwnLogState && was.RollbackSuspicion == is.RollbackSuspicion && was.DiskFull == is.DiskFull &&

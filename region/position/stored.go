@@ -29,9 +29,9 @@ func (v View) peersAckImmediately(vec crdt.Vector) bool {
 	return own && seq <= v.local.LastEntryNeedingAck.Seq
 }
 
-// checksumCacheSize is how many checksums of this region's log are cached. At 2,000 commits a second they cover 4 s, which
-// is longer than the interval between a peer's reports.
-const checksumCacheSize = 8192
+// checksumCacheSize is how many checksums of this region's log are cached. It must cover a peer's lag, and lasts for
+// 16 s at 2,000 commits a second.
+const checksumCacheSize = 1 << 15
 
 // checksumCache caches the checksums of the latest entries of this region's log, to validate peers' acknowledgements. A
 // sequence number alone is not enough, because another copy of this region's database may have used it for a different

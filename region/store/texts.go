@@ -130,7 +130,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	err = s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		var applied map[string]int64
 		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValuesSQL()+`) text where key = $1), ''),
-			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &commits)
+			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from `+newestHeadSQL, key).Scan(&value, &applied, &session, &commits)
 		at = crdt.Vector{}
 		for name, seq := range applied {
 			log, bad := crdt.ParseOrigin(name)

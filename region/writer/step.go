@@ -27,6 +27,8 @@ func (w *Writer) step(ctx context.Context) error {
 	switch {
 	case !now.Before(w.nextPinAttemptAt):
 		return w.pinNextPrefixes(ctx)
+	case now.Sub(w.nextTickAt) > maxTickDelay:
+		return w.runTick(ctx, now)
 	case w.isGroupCommitDue(now):
 		return withTxTimeout(ctx, func(ctx context.Context) error {
 			writes, err := w.appendWrites(ctx, w.canPiggybackMerge())
@@ -36,8 +38,7 @@ func (w *Writer) step(ctx context.Context) error {
 	case w.hasEntriesToMerge() && !now.Before(w.nextMergeAt):
 		return withTxTimeout(ctx, w.mergeRemoteEntries)
 	case !now.Before(w.nextTickAt):
-		w.nextTickAt = now.Add(w.tickInterval())
-		return withTxTimeout(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
+		return w.runTick(ctx, now)
 	default:
 		return w.waitForWork(ctx, now)
 	}
@@ -50,7 +51,7 @@ func (w *Writer) isGroupCommitDue(now time.Time) bool {
 	if w.currentRequest == nil || now.Before(at) {
 		return false
 	}
-	return !w.hasEntriesToMerge() || !w.nextMergeAt.Before(at) || w.canPiggybackMerge()
+	return !w.hasEntriesToMerge() || !w.nextMergeAt.Before(at) || w.mayAppend() && w.canPiggybackMerge()
 }
 
 // withTxTimeout calls do with a context that ignores the cancellation of ctx, and expires after txTimeout.

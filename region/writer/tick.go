@@ -24,6 +24,16 @@ func (w *Writer) tickInterval() time.Duration {
 	return time.Second
 }
 
+// maxTickDelay is how long commits and merges that follow each other without a pause may postpone a tick.
+const maxTickDelay = 500 * time.Millisecond
+
+// runTick runs a tick, and schedules the next one.
+func (w *Writer) runTick(ctx context.Context, now time.Time) error {
+	interval := w.tickInterval()
+	defer func() { w.nextTickAt = time.Now().Add(interval) }()
+	return withTxTimeout(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
+}
+
 // tick does the writer's periodic work: it steps recovery, stores derived state, retries a full disk, and sends a
 // heartbeat.
 func (w *Writer) tick(ctx context.Context, now time.Time) error {
