@@ -121,6 +121,11 @@ tasks:
       - '"{{.BIN}}/pangea" postgres'
       - go test -run '^$' -bench . -benchmem -timeout 0 ./region/... ./shipper ./applier ./router ./gen/... {{.CLI_ARGS}}
 
+  bench:commit:
+    desc: Compare the write speed of HEAD by turns with releases, or with the commit in PANGEA_BASELINE; 7 minutes
+    cmds:
+      - go test -tags speed -count 1 -timeout 30m -v -run Speed_ ./lab/load {{.CLI_ARGS}}
+
   # --- experiments on a fresh stack; each leaves a record in docs/results
 
   exp:all:
