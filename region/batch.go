@@ -51,12 +51,19 @@ func (w *Write) TextKeysWrittenAgainInBatch() (keys map[string]bool) {
 	return keys
 }
 
-// JoinBatchValues encodes the result values of a batch's writes as one comma-separated Result.Value. Only writes to
-// counters and stock return a value; other writes contribute "".
+// JoinBatchValues encodes the Result.PackValue of each write in a batch as one comma-separated Result.Value.
 func JoinBatchValues(values []string) string { return strings.Join(values, ",") }
 
-// BatchValues returns the value of each write in an atomic batch. It is the inverse of JoinBatchValues.
-func (r *Result) BatchValues() []string { return strings.Split(r.Value, ",") }
+// BatchResults returns the Value, ETag, Changed and Replayed of each write in an atomic batch.
+func (r *Result) BatchResults() []Result {
+	values := strings.Split(r.Value, ",")
+	lines := make([]Result, len(values))
+	for i, value := range values {
+		lines[i].Replayed = r.Replayed
+		lines[i].UnpackValue(value)
+	}
+	return lines
+}
 
 // BatchLineError reports that one write of an atomic batch was rejected. Nothing was written.
 type BatchLineError struct {

@@ -90,6 +90,7 @@ const (
 	TransferStock                      // moves stock units from this region's escrow account to a peer's
 	ReleaseFrozenStock                 // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
 	RemoveOrphanedExpiry               // removes the leftover expiry of a record that was deleted or emptied
+	SetExpiry                          // changes only the expiry of the record Key of RecordClass; fails with ErrNotFound if it is absent
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.
@@ -109,7 +110,7 @@ func (op Op) Class() Class {
 		return Stock
 	case StartErasure, FinishErasureStage, BeginErasureStage:
 		return Erasures
-	case DeleteRecord, ExpireRecord, RemoveOrphanedExpiry, AtomicBatch:
+	case DeleteRecord, ExpireRecord, RemoveOrphanedExpiry, SetExpiry, AtomicBatch:
 		return 0
 	default:
 		return Handle

@@ -24,6 +24,23 @@ type Item struct {
 	Members []Field
 	// Expires is the record's expiry. The other fields are filled even if it has passed.
 	Expires Expiry
+	ETag    ETag   // the tag of a profile or prefs record
+	Size    int    // the number of tags in the whole set, if a TagQuery or Range.TagLimit selected Members
+	Next    string // the TagQuery.After of the set's next page; "" on the last page
+}
+
+// TagQuery selects some tags of a set.
+type TagQuery struct {
+	Limit      int    // the maximum number of tags; 0 asks only for the size
+	After      string // the exclusive start tag, in scan direction; "" starts at the beginning
+	Descending bool
+	Has        []string // if not nil, selects those of these tags that are in the set, instead of a page
+}
+
+// ConflictFilter selects the conflicts that match all of its non-zero fields.
+type ConflictFilter struct {
+	Class       Class
+	Key, Prefix string
 }
 
 // Value returns the value of a single-valued record, such as a profile or a counter. It returns "" if there is no
@@ -59,6 +76,7 @@ type Range struct {
 	After      string // the exclusive start key, in scan direction; "" starts at the beginning
 	Descending bool
 	Limit      int
+	TagLimit   *int      // if not nil, each set is cut to this many tags, and has its size
 	Now        time.Time // records that have expired by this time are omitted
 	// MaxSkippedRows limits how many expired or deleted rows the scan may skip. At the limit the page ends, even if it
 	// is empty. The limit must be at least 1.

@@ -2,6 +2,8 @@ package region
 
 import (
 	"cmp"
+	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 )
@@ -36,6 +38,13 @@ type Write struct {
 
 	// Expires is the record's new expiry. The empty value leaves the stored expiry unchanged.
 	Expires Expiry
+	// ExpiresAfter, if it is not zero, replaces Expires by the time of the commit plus this duration.
+	ExpiresAfter time.Duration
+	// IfMatch, if it is not nil, makes the write fail with a ConditionError unless the profile or prefs record has one of
+	// these tags in this region.
+	IfMatch []ETag
+	// MustNotExist makes the write fail with a ConditionError if the record exists in this region.
+	MustNotExist bool
 	// MustExist makes the write fail with ErrNotFound unless the record exists in this region.
 	MustExist bool
 	// AwaitsReplication is true if the caller waits until other regions have stored the write. For writes to handles
@@ -86,7 +95,7 @@ func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.RecordClass) }
 
 // DeletesOrChangesExpiry reports whether w deletes a record, or sets or removes an expiry. Such a write needs format.Deletion.
 func (w *Write) DeletesOrChangesExpiry() bool {
-	return w.Op.Deletes() || w.Op == RemoveOrphanedExpiry || w.Expires != ""
+	return w.Op.Deletes() || w.Op == RemoveOrphanedExpiry || w.Expires != "" || w.ExpiresAfter != 0
 }
 
 // EndOfText is the value of TextArgs.Offset that denotes the position after the last character.
@@ -100,23 +109,25 @@ type Idempotency struct {
 	Flags RequestFlags
 }
 
-// RequestFlags is stored with an idempotency key to detect reuse of the key with different options. It records whether
-// the record must exist, and whether the expiry is set, removed or kept. It omits the expiry time, which may differ in
+// RequestFlags is stored with an idempotency key to detect reuse of the key with different options. It records the kind
+// of condition, and whether the expiry is set, removed or kept. It omits the expiry time, which may differ in
 // a retry. Zero means that an older build stored no flags.
 type RequestFlags uint8
 
-// RequestFlagsOf returns the flags of a request with the given expiry and precondition.
-func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
-	const keepsExpiry, removesExpiry, setsExpiry, ifExists RequestFlags = 1, 2, 3, 4
+// RequestFlags returns the flags for the expiry and the conditions of w.
+func (w *Write) RequestFlags() RequestFlags {
+	const keepsExpiry, removesExpiry, setsExpiry, firstConditionBit RequestFlags = 1, 2, 3, 4
 	terms := setsExpiry
-	switch expires {
-	case "":
+	switch {
+	case w.Expires == "" && w.ExpiresAfter == 0:
 		terms = keepsExpiry
-	case NeverExpires:
+	case w.Expires == NeverExpires:
 		terms = removesExpiry
 	}
-	if mustExist {
-		terms |= ifExists
+	for i, set := range []bool{w.MustExist, w.MustNotExist, w.IfMatch != nil} {
+		if set {
+			terms |= firstConditionBit << i
+		}
 	}
 	return terms
 }
@@ -135,7 +146,9 @@ const (
 // Result is the outcome of a write, with the value and log position to report to the client.
 type Result struct {
 	Outcome Outcome
-	Value   string // a counter's new value, a StockLevel, or the holder of a handle (unique name); for a batch, see BatchValues
+	Changed bool   // true if the write added a tag that was absent, or removed one that was present
+	ETag    ETag   // the tag of a profile or prefs record after the write; zero if it is absent or exceeds MaxETagFields
+	Value   string // a counter's new value, a StockLevel, or the holder of a handle (unique name); for a batch, see BatchResults
 	Expires Expiry // the record's expiry; "" if it has none
 	// Vector is the region's applied version vector after the commit.
 	Vector crdt.Vector
@@ -143,6 +156,28 @@ type Result struct {
 	// that determined the outcome. It is zero if there is no such entry.
 	Position Position
 	Replayed bool // true if this is the stored result of an earlier request with the same idempotency key
+}
+
+// PackValue returns the one of ETag, Changed and Value that is set, as a string for a stored result or for the result of a
+// batch. Older builds ignore that string for the classes that have an ETag or Changed.
+func (r *Result) PackValue() string {
+	switch {
+	case r.ETag != 0:
+		return "etag:" + r.ETag.String()
+	case r.Changed:
+		return "changed"
+	}
+	return r.Value
+}
+
+// UnpackValue is the inverse of PackValue. It must not be given the claimant of a handle, which can be any string.
+func (r *Result) UnpackValue(packed string) {
+	r.Value, r.Changed = "", packed == "changed"
+	if tag, ok := strings.CutPrefix(packed, "etag:"); ok {
+		r.ETag = ParseETag(tag)
+	} else if !r.Changed {
+		r.Value = packed
+	}
 }
 
 // Position identifies an entry in a log.

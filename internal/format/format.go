@@ -41,7 +41,11 @@ const (
 	// Generation is the format in which a write to any expired record starts a new, empty record. It also allows the
 	// rows of a deleted record to be removed in the background.
 	Generation Version = 7
+
+	// Conditional adds no event and changes nothing that is stored. In X-Format it announces conditional writes, pages of
+	// sets and expiries given as durations. Older builds ignore If-None-Match and unknown query parameters.
+	Conditional Version = 8
 )
 
 // Newest is the latest version that this build reads.
-const Newest = Generation
+const Newest = Conditional

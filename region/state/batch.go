@@ -49,7 +49,7 @@ func (p *Plan) planBatchWrites(w *region.Write) (region.Result, error) {
 		if err != nil {
 			return region.Result{}, &region.BatchLineError{Line: i, Err: err}
 		}
-		if values[i] = result.Value; result.Position.Seq > 0 {
+		if values[i] = result.PackValue(); result.Position.Seq > 0 {
 			all.Position = result.Position
 		}
 	}
@@ -106,6 +106,9 @@ func (c *Tx) addLoadedMembersToReadSet(rows *Rows) {
 // transaction. Texts are not copied.
 func (r *Rows) copyFrom(from *Rows) {
 	same := func(r crdt.Register) crdt.Register { return r }
+	for key := range r.WholePrefs {
+		r.WholePrefs[key] = from.WholePrefs[key]
+	}
 	copyRowChanges(r.Profile, from.Profile, same)
 	copyRowChanges(r.Counter, from.Counter, maps.Clone)
 	copyRowChanges(r.Tags, from.Tags, slices.Clone)

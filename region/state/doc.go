@@ -12,7 +12,7 @@
 //
 // Each class implements classRules in its own file. Local and remote events are applied by the same code, so every region
 // treats a write identically (I7). Package crdt determines the result of each merge. erasure.go stores erasures, and rejects
-// writes to the keys that they match.
+// writes to the keys that they match. condition.go checks the conditions of a write, with the tags that etag.go computes.
 //
 // # Deletion
 //

@@ -53,7 +53,7 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle := p.Rows.lifecycle(ref)
 	expired := lifecycle.Expires().Passed(p.Now)
-	if err := p.checkMustExist(w, expired); err != nil {
+	if err := p.checkConditions(w, ref, expired); err != nil {
 		return result, err
 	}
 	result.Outcome = region.Done
@@ -74,8 +74,15 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // Remove the expiry too: an erasure must leave no trace, and older builds mishandle leftover expiries.
 			p.removeExpiry(ref)
 		}
+	case region.SetExpiry:
+		if w.Expires != "" && !p.isLateWriteToExpiredRecord(w, ref) {
+			result = p.emitExpiry(ref, w.Expires)
+		}
 	default:
 		result, err = p.planUpdate(w, ref, expired)
+	}
+	if tag := p.etag(ref); tag != 0 && !lifecycle.Expires().Passed(p.Now) {
+		result.ETag = tag
 	}
 	supportsEmptiedBy := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // older builds would never clean up Lifecycle.EmptiedBy
 	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && supportsEmptiedBy && !p.recordExists(ref, w) {
@@ -157,14 +164,14 @@ func (p *Plan) recordExists(ref region.Ref, lastWrite *region.Write) bool {
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.IsFieldSoftDeleted(lifecycle.Expiry)
 }
 
-func (p *Plan) checkMustExist(w *region.Write, expired bool) error {
-	switch {
-	case !w.MustExist:
-		return nil
-	case expired:
-		return region.ErrNotFound
+// withAbsoluteExpiry returns w, or a copy in which Expires is set from ExpiresAfter.
+func withAbsoluteExpiry(w *region.Write, now time.Time) *region.Write {
+	if w.ExpiresAfter == 0 {
+		return w
 	}
-	return deletionRulesOf(w.Class()).checkExists(p.Tx, w.Key)
+	resolved := *w
+	resolved.Expires = region.ExpiryAt(now.Add(w.ExpiresAfter))
+	return &resolved
 }
 
 // recreateExpiredRecord deletes an expired record, and then applies w to the empty record. It skips w if the expiry in w has

@@ -67,6 +67,7 @@ type memRegion struct {
 	backup     *memRegion
 	format     format.Version // that it takes all regions to read
 	stable     crdt.Vector
+	conflicts  int
 }
 
 type lifecycleWorld struct {
@@ -126,6 +127,7 @@ func (k *memRegion) commit(rows *state.Rows, account *state.LedgerDelta) {
 		k.rows.Apply(c)
 	}
 	k.deletes = max(k.deletes, rows.NewestAppliedFormat)
+	k.conflicts += len(account.Conflicts)
 	for key, t := range account.EventCounts {
 		k.open[key] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
 	}
@@ -163,8 +165,16 @@ func (w *lifecycleWorld) write(k *memRegion) {
 }
 
 // do commits a group as the writer does.
-func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
-	rows := k.newRows()
+func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) { w.mergeAndDo(k, nil, writes...) }
+
+// mergeAndDo applies entries and then writes in one transaction, which it commits if the writes have made events. The last
+// write must return the ETag that a read finds.
+func (w *lifecycleWorld) mergeAndDo(k *memRegion, entries []*region.Entry, writes ...region.Write) (results []region.Result, errs []error) {
+	rows, deps := k.newRows(), k.applied.Clone()
+	for _, e := range entries {
+		rows.AddEntryReads(e)
+		deps[e.Origin] = e.Seq
+	}
 	for i := range writes {
 		rows.AddWriteReads(&writes[i])
 	}
@@ -173,20 +183,25 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 		rows.AddExpiryReads(&writes[i], w.now)
 	}
 	k.rows.LoadReadSet(rows)
-	log, deps := w.logs[k.origin], k.applied.Clone()
+	log := w.logs[k.origin]
 	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
 	p := state.NewPlan(state.NewTx(k.origin.Region, rows), entry, k.floor, state.HLC)
 	p.Now = w.now
+	for _, e := range entries {
+		p.ApplyEntry(e)
+	}
 	for i := range writes {
 		before := len(p.Entry.Events)
-		if _, err := p.PlanWrite(&writes[i]); err != nil && len(p.Entry.Events) > before {
+		result, err := p.PlanWrite(&writes[i])
+		if results, errs = append(results, result), append(errs, err); err != nil && len(p.Entry.Events) > before {
 			w.fail("%+v is refused with %v, and has made %+v", writes[i], err, p.Entry.Events[before:])
 		}
 	}
 	if len(p.Entry.Events) == 0 {
-		return
+		return results, errs
 	}
 	k.commit(rows, &p.Ledger)
+	k.applied.Join(deps)
 	p.Entry.Encode(nil, region.Checksum{})
 	sent, err := region.Decode(p.Entry.Payload)
 	if err != nil {
@@ -194,6 +209,16 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) {
 	}
 	w.logs[k.origin], k.applied[k.origin] = append(log, sent), sent.Seq
 	w.logf("%s writes %d at %s: %+v", k.origin, sent.Seq, deps, sent.Events)
+	if last := len(writes) - 1; errs[last] == nil && slices.Contains([]region.Op{region.PutProfile, region.PatchPrefs, region.SetExpiry}, writes[last].Op) {
+		item := k.rows.Read([]region.Ref{{Class: writes[last].Class(), Key: writes[last].Key}}, nil, 1<<20, nil).Items[0]
+		if item.Expires.Passed(w.now) {
+			item.ETag = 0
+		}
+		if results[last].ETag != item.ETag {
+			w.fail("the write returns the ETag %s, and a read %s", results[last].ETag, item.ETag)
+		}
+	}
+	return results, errs
 }
 
 func (w *lifecycleWorld) heads() crdt.Vector {

@@ -136,6 +136,8 @@ func (c *Tx) loadedMemberNames(class region.Class, key string) []string {
 	return c.memberNamesByRecord[region.Ref{Class: class, Key: key}]
 }
 
+var errRowsNotYetDropped error = &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
+
 // checkHasLiveMember returns nil if the record has a tag or field that is not deleted, and region.ErrNotFound if it has
 // none. It returns a region.RetryLaterError if too few rows were loaded to be certain.
 func (c *Tx) checkHasLiveMember(ref region.Ref, memberState func(Member) (stored, live bool)) error {
@@ -150,8 +152,10 @@ func (c *Tx) checkHasLiveMember(ref region.Ref, memberState func(Member) (stored
 			rows++
 		}
 	}
-	if rows >= cmp.Or(c.Rows.existenceScanLimit, maxScannedRowsPerRecord) && !c.Rows.fullyLoadedRecords[ref] && len(c.Rows.lifecycle(ref).SoftDeletedUpTo) > 0 {
-		return &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
+	deleted, applied := c.Rows.lifecycle(ref).SoftDeletedUpTo, c.Rows.Context.Applied
+	allDeleted := len(applied) > 0 && deleted.Covers(applied) // as after a deletion in this transaction
+	if rows >= cmp.Or(c.Rows.existenceScanLimit, maxScannedRowsPerRecord) && !c.Rows.fullyLoadedRecords[ref] && len(deleted) > 0 && !allDeleted {
+		return errRowsNotYetDropped
 	}
 	return region.ErrNotFound
 }

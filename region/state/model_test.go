@@ -58,6 +58,9 @@ func (r modelRecord) shown(now time.Time) string {
 
 // newModelWrite works out what a write means, from the writes that its region had applied. It returns nil if the write is refused or has no effect.
 func newModelWrite(w region.Write, at region.Position, now time.Time, applied []*modelWrite) *modelWrite {
+	if w.ExpiresAfter != 0 {
+		w.Expires = region.ExpiryAt(now.Add(w.ExpiresAfter))
+	}
 	m := &modelWrite{Write: w, at: at, time: crdt.StampAt(now), saw: map[*modelWrite]bool{}}
 	for _, earlier := range applied {
 		m.saw[earlier], m.time = true, max(m.time, earlier.time+100) // the writes of an entry have one time, and an order
@@ -69,7 +72,7 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 		expired = true
 	}
 	switch {
-	case w.MustExist && before.shown(now) == "absent":
+	case (w.MustExist || w.Op == region.SetExpiry) && before.shown(now) == "absent", w.MustNotExist && before.shown(now) != "absent":
 		return nil
 	case w.Op == region.DeleteRecord:
 		if w.RecordClass != region.Counter && w.RecordClass != region.Tags {

@@ -94,7 +94,7 @@ func (h *modelRun) play() string {
 func (h *modelRun) partition(k *memRegion) { h.away = []*memRegion{k, nil, nil}[h.IntN(3)] }
 
 func (h *modelRun) compare(k *memRegion) {
-	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
+	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, nil, 1<<20, nil).Items[0]
 	if got, want := shownOf(item, h.now), evaluate(h.appliedIn(k.applied)).shown(h.now); got != want {
 		h.difference = fmt.Sprintf("%s shows %s, and the model %s", k.origin, got, want)
 	}
@@ -154,11 +154,15 @@ func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	case n < 5: // a fixed window, which may have ended while the request was under way
 		w.Expires = region.ExpiryAt(h.now.Truncate(time.Second).Add(time.Duration(min(1, h.IntN(4))) * time.Second))
 	case n < 8: // a sliding one, which may have passed
-		w.Expires = region.ExpiryAt(h.now.Add(time.Duration(h.IntN(3000)-200) * time.Millisecond))
+		w.ExpiresAfter = time.Duration(h.IntN(3000)-200) * time.Millisecond
 	case n == 8:
 		w.Expires = []region.Expiry{region.NeverExpires, region.ExpiryAt(h.now.Add(time.Hour))}[h.IntN(2)]
 	case n == 9 && nth == 0 && record.expiry().Passed(h.now):
-		w = region.Write{Op: region.ExpireRecord, RecordClass: h.class, Key: "k", Value: string(record.expiry()), BaseVersion: k.applied.Clone()}
+		return region.Write{Op: region.ExpireRecord, RecordClass: h.class, Key: "k", Value: string(record.expiry()), BaseVersion: k.applied.Clone()}
 	}
+	if (w.Expires != "" || w.ExpiresAfter != 0) && h.IntN(4) == 0 {
+		return region.Write{Op: region.SetExpiry, RecordClass: h.class, Key: "k", Expires: w.Expires, ExpiresAfter: w.ExpiresAfter}
+	}
+	w.MustNotExist = !w.MustExist && h.IntN(10) == 0
 	return w
 }

@@ -63,12 +63,13 @@ func (p *Plan) PlanWrite(w *region.Write) (region.Result, error) {
 	if !w.Class().Deletable() {
 		return p.planIdempotent(w, rulesOf(w.Class()).plan)
 	}
-	result, err := p.planIdempotent(w, (*Plan).planRecordWrite)
+	result, err := p.planIdempotent(withAbsoluteExpiry(w, p.Now), (*Plan).planRecordWrite)
 	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w
 	if result.Replayed {
 		made = nil
+		result.UnpackValue(result.Value)
 	}
-	if p.Rows.lifecycle(ref).Expires() != "" && p.recordExists(ref, made) {
+	if err == nil && p.Rows.lifecycle(ref).Expires() != "" && p.recordExists(ref, made) {
 		result.Expires = p.Rows.lifecycle(ref).Expires()
 	}
 	return result, err
@@ -90,7 +91,7 @@ func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (
 	result, err := plan(p, w)
 	if err == nil && once != nil {
 		once.New = StoredResult{Hash: w.Idempotency.Hash, Flags: w.Idempotency.Flags, Result: result}
-		once.New.Result.Replayed = true
+		once.New.Result.Value, once.New.Result.Replayed = result.PackValue(), true
 	}
 	return result, err
 }

@@ -43,7 +43,12 @@ func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (prefsRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	c.purgeSoftDeleted(region.Prefs, Member{ev.Key, ev.Member})
-	c.putRegister(c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
+	ref, cell := region.Ref{Class: region.Prefs, Key: ev.Key}, c.Rows.Prefs[Member{ev.Key, ev.Member}]
+	tag, previous := c.etag(ref), cell.New
+	c.putRegister(c.Rows.lifecycle(ref), cell, ev, at, deps)
+	if c.Rows.WholePrefs[ev.Key].Loaded {
+		c.rememberETag(ev.Key, tag.Replace(ev.Member, previous, cell.New))
+	}
 	return true
 }
 
@@ -99,6 +104,7 @@ func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, notePossibleSurvivo
 }
 
 func (prefsRules) applyDeletion(c *Tx, d *deletionInProgress) {
+	c.rememberETag(d.Key, 0)
 	fields := c.loadedMemberNames(region.Prefs, d.Key)
 	for _, field := range fields { // finish any earlier deletion first, so that its fields are not attributed to this one
 		c.purgeSoftDeleted(region.Prefs, Member{d.Key, field})

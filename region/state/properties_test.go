@@ -12,8 +12,8 @@ import (
 )
 
 // Each story is played on a set, on prefs and on a text, by three regions that exchange nothing until "heal". A step is a time in
-// seconds, a region, and what it does: "+a" writes a, "+a@5" also sets the expiry, "@5" only sets that, "delete" deletes the record, and
-// "collect" runs garbage collection in all regions.
+// seconds, a region, and what it does: "+a" writes a, "+a@5" also sets the expiry, "@5" sets it by an empty write, "expire@5" by SetExpiry,
+// "delete" deletes the record, and "collect" runs garbage collection in all regions.
 func TestExpiry_Properties(t *testing.T) {
 	for name, c := range map[string]struct {
 		story, want string
@@ -36,6 +36,10 @@ func TestExpiry_Properties(t *testing.T) {
 		"2: concurrent creations":                      {story: "0 us +a@1, heal, 2 eu +b@99, 3 us +c@50, heal", want: "bc@50"},
 		"2: a region that did not know the expiry":     {story: "0 us +a, heal, 1 us @2, 3 us +c, 4 eu +b, heal", want: "c"},
 		"2: an extension from a region that was cut":   {story: "0 us +a@5, heal, 4 eu @99, 20 us read, heal", want: "a@99"},
+		"1: sliding against a new record":              {story: "0 us +a@5, heal, 4 ap expire@7, 6 us +c, heal, 9 us read", want: "c"},
+		"2: sliding in two regions":                    {story: "0 us +a@5, heal, 3 us expire@8, 4 eu expire@9, 7 us expire@12, 8 eu expire@13, heal", want: "a@13"},
+		"2: sliding too late":                          {story: "0 us +a@5, heal, 6 eu expire@99, heal", want: ""},
+		"4: sliding against a deletion":                {story: "0 us +a@5, heal, 1 us delete, 2 eu expire@7, heal, 3 ap +b, heal, 9 us read", want: "b"},
 		"3: a survivor of a deletion":                  {story: "0 ap +a@99, 1 us +b@99, 2 us delete, heal", want: "a@99", only: region.Tags},
 		"3: a survivor without its own expiry":         {story: "0 us +a@99, heal, 1 ap +b, 2 us delete, heal", want: "b@99", only: region.Tags},
 		"3: an explicit expiry against a new record":   {story: "0 us +a@50, heal, 1 us delete, heal, 2 ap +b@99, 3 us +c, heal", want: "bc@99"},
@@ -86,6 +90,8 @@ func (h *modelRun) step(start time.Time, words []string) {
 		return
 	case name == "delete":
 		w = region.Write{Op: region.DeleteRecord, RecordClass: h.class, Key: "k"}
+	case name == "expire":
+		w = region.Write{Op: region.SetExpiry, RecordClass: h.class, Key: "k"}
 	case name != "":
 		w.Fields = []region.Field{{Name: name, Value: "1"}}
 	case h.class == region.Tags:
@@ -99,7 +105,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 
 // summary is the characters that a region shows, and the expiry.
 func (h *modelRun) summary(k *memRegion, start time.Time) (shown string) {
-	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
+	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, nil, 1<<20, nil).Items[0]
 	if item.Expires.Passed(h.now) {
 		return ""
 	}

@@ -44,10 +44,11 @@ func (r *Rows) addSingleWriteReads(w *region.Write) {
 	}
 	if deletes {
 		r.addLocalDeletionReads(ref)
-	} else if w.Op != region.RemoveOrphanedExpiry {
+	} else if w.Op != region.RemoveOrphanedExpiry && w.Op != region.SetExpiry {
 		rulesOf(ref.Class).addWriteReads(r, w)
 	}
-	if w.MustExist {
+	r.addETagReads(w)
+	if needsExistenceCheck(w) {
 		deletionRulesOf(ref.Class).addExistenceReads(r, w.Key)
 	}
 }
@@ -95,7 +96,7 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
 	for line := range w.SingleWrites() {
 		if line.Class().Deletable() {
-			r.addSingleExpiryReads(line, now)
+			r.addSingleExpiryReads(withAbsoluteExpiry(line, now), now)
 		}
 	}
 	return len(r.memberListLimits)+len(r.pendingPrefsDeletions) > 0
@@ -107,6 +108,7 @@ func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	if w.Op == region.RemoveOrphanedExpiry {
 		return
 	}
+	r.notePendingExpiry(ref, w.Expires) // a duration could not be noted before the time was known
 	soon := now.Add(nearExpiryWindow)
 	near := lifecycle.Expires().Passed(soon) || r.pendingExpiries[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
@@ -114,10 +116,10 @@ func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
 	}
 	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.KeyAlreadyUsed()
 	expires := lifecycle.Expires() != "" || r.pendingExpiries[ref] != ""
-	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && guaranteesRecordExists(w) && !near)) {
+	if !needsExistenceCheck(w) && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && guaranteesRecordExists(w) && !near)) {
 		return
 	}
-	if !w.MustExist {
+	if !needsExistenceCheck(w) {
 		rules.addExistenceReads(r, w.Key)
 	}
 	if len(lifecycle.SoftDeletedUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {

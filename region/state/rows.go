@@ -98,6 +98,8 @@ type Rows struct {
 	Lifecycles  map[region.Class]map[string]*RowChange[Lifecycle]
 	Erasures    map[string]*RowChange[*region.Erasure]
 
+	WholePrefs map[string]WholePrefs
+
 	// Sweep lists the key ranges from which the transaction purges soft-deleted rows. The transaction must not change
 	// any other rows of the same data class.
 	Sweep SoftDeleteSweep

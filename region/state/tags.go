@@ -25,7 +25,9 @@ func (tagRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 			return region.Result{Outcome: region.Done}, nil
 		}
 	}
-	return p.emit(ev), nil
+	result := p.emit(ev)
+	result.Changed = w.Op == region.RemoveTag || len(ev.Dots) == 0
+	return result, nil
 }
 
 func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (remainsIdentifiable bool) {

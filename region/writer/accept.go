@@ -29,7 +29,7 @@ type writeRequest struct {
 
 // Do performs one write, and returns when it is committed or refused. Its errors wrap region.ErrUnavailable (the write
 // had no effect), region.ErrUnknownOutcome (it may have taken effect), region.ErrOverflow, region.ErrNotFound, region.ErrIdempotencyKeyReused,
-// region.ErrBatchTooLarge or region.ErrRejected.
+// region.ErrBatchTooLarge, region.ErrTooManyFields, region.ErrRejected or a region.ConditionError.
 func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, error) {
 	results, errs := w.DoAll(ctx, []region.Write{write})
 	return results[0], errs[0]

@@ -97,6 +97,9 @@ func (g *commitGroup) estimateSize(w *region.Write) int {
 	case region.Erasures:
 		n += len(w.Erasure.String())
 	}
+	if w.IfMatch != nil && w.Class() == region.Prefs { // The condition may examine thousands of fields.
+		n += state.MaxEventBytes / 128
+	}
 	for i := range w.BatchWrites {
 		n += g.estimateSize(&w.BatchWrites[i])
 	}

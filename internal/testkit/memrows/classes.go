@@ -69,10 +69,10 @@ func (put changeRecorder) recordRegisterChange(key, name string, cell *state.Row
 	}
 }
 
-// Profile returns the JSON value of the profile key, and whether the profile exists.
-func (read Reader) Profile(ctx context.Context, key string) (string, bool, error) {
+// Profile returns the JSON value of the profile key, its tag, and whether the profile exists.
+func (read Reader) Profile(ctx context.Context, key string) (string, region.ETag, bool, error) {
 	row, ok, err := read.singleRow(ctx, region.Profile, key)
-	return row.Register.Value, ok, err
+	return row.Register.Value, region.ETag(0).With("", row.Register), ok, err
 }
 
 type handleClass struct{ registerClass }
@@ -184,6 +184,13 @@ func (read Reader) Tags(ctx context.Context, key string) (tags []string, err err
 	return tags, err
 }
 
+// TagPage is the in-memory equivalent of store.Store.TagPage.
+func (read Reader) TagPage(ctx context.Context, key string, q region.TagQuery) (region.Item, error) {
+	rows, err := read(ctx, region.Tags, key)
+	item, _ := itemOf(region.Ref{Class: region.Tags, Key: key}, rows, &q)
+	return item, err
+}
+
 type prefsClass struct{}
 
 func (prefsClass) convergentState(row state.Row) any { return row.Register }
@@ -208,13 +215,9 @@ func (prefsClass) emitChanges(rows *state.Rows, put changeRecorder) {
 	}
 }
 
-// Prefs returns the fields of the prefs object key, without removed ones, and whether the object exists.
-func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
-	rows, err := read.dataRows(ctx, region.Prefs, key)
-	for _, row := range rows {
-		if !row.Register.Null {
-			fields = append(fields, region.Field{Name: row.MemberName, Value: row.Register.Value})
-		}
-	}
-	return fields, len(rows) > 0, err
+// Prefs returns the fields of the prefs object key, without removed ones, its tag, and whether the object exists.
+func (read Reader) Prefs(ctx context.Context, key string) ([]region.Field, region.ETag, bool, error) {
+	rows, err := read(ctx, region.Prefs, key)
+	item, _ := itemOf(region.Ref{Class: region.Prefs, Key: key}, rows, nil)
+	return item.Members, item.ETag, item.Exists, err
 }

@@ -75,5 +75,5 @@ func (r Rows) RecordsInKeyRanges(class region.Class, spans region.ErasureRanges)
 
 func (r Rows) needsDeletion(ref region.Ref) bool {
 	lifecycle := r.Lifecycle(ref)
-	return lifecycle.Empty() || lifecycle.Expires() != "" || r.Read([]region.Ref{ref}, 1<<30, nil).Items[0].Exists
+	return lifecycle.Empty() || lifecycle.Expires() != "" || r.Read([]region.Ref{ref}, nil, 1<<30, nil).Items[0].Exists
 }

@@ -6,13 +6,18 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
 )
 
 // List is the in-memory equivalent of store.Store.List. The page carries the given version vector.
 func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	page, skipped := region.Page{Vector: at}, 0
+	var q *region.TagQuery
+	if of.TagLimit != nil && of.Class == region.Tags {
+		q = &region.TagQuery{Limit: *of.TagLimit}
+	}
 	for _, key := range r.keysInRange(of) {
-		item, size := r.readItem(region.Ref{Class: of.Class, Key: key})
+		item, size := itemOf(region.Ref{Class: of.Class, Key: key}, r.ForKey(of.Class, key), q)
 		switch {
 		case item.Expires.Passed(of.Now):
 			skipped++
@@ -59,10 +64,14 @@ func (r Rows) keysInRange(of region.Range) (keys []string) {
 }
 
 // Read is the in-memory equivalent of store.Store.Read. The page carries the given version vector.
-func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page {
+func (r Rows) Read(refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int, at crdt.Vector) region.Page {
 	page := region.Page{Vector: at}
-	for _, ref := range refs {
-		item, size := r.readItem(ref)
+	for i, ref := range refs {
+		var q *region.TagQuery
+		if query, ok := tagQueries[i]; ok {
+			q = &query
+		}
+		item, size := itemOf(ref, r.ForKey(ref.Class, ref.Key), q)
 		if page.Items, maxBytes = append(page.Items, item), maxBytes-size; maxBytes < 0 {
 			return region.Page{More: true, Vector: at}
 		}
@@ -70,17 +79,46 @@ func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page 
 	return page
 }
 
-func (r Rows) readItem(ref region.Ref) (item region.Item, size int) {
-	lifecycle := r.Lifecycle(ref)
-	item.Ref, item.Expires = ref, lifecycle.Expires()
-	for _, row := range r.ForKey(ref.Class, ref.Key) {
+// itemOf returns the record with the given rows, and its size in bytes. q, if it is not nil, selects the tags of a set.
+func itemOf(ref region.Ref, rows []state.Row, q *region.TagQuery) (item region.Item, size int) {
+	item.Ref = ref
+	for _, row := range rows {
+		if IsExpiryRow(row) {
+			item.Expires = region.Expiry(row.Register.Value)
+		}
 		if row.LifecycleRowName != "" {
 			continue
 		}
+		if ref.Class == region.Profile || ref.Class == region.Prefs {
+			item.ETag = item.ETag.With(row.MemberName, row.Register)
+		}
 		part, exists := classOf(ref.Class).responseField(row)
 		if item.Exists = item.Exists || exists; exists && !part.Null {
-			item.Members, size = append(item.Members, part), size+len(part.Name)+len(part.Value)
+			item.Members = append(item.Members, part)
 		}
 	}
+	if q != nil {
+		item.Size = len(item.Members)
+		item.Members, item.Next = selectTags(item.Members, *q)
+	}
+	for _, part := range item.Members {
+		size += len(part.Name) + len(part.Value)
+	}
 	return item, size
+}
+
+func selectTags(all []region.Field, q region.TagQuery) (page []region.Field, next string) {
+	if q.Descending && q.Has == nil {
+		slices.Reverse(all)
+	}
+	for _, tag := range all {
+		beyond := q.After == "" || tag.Name != q.After && (tag.Name < q.After) == q.Descending
+		if slices.Contains(q.Has, tag.Name) || q.Has == nil && q.Limit > 0 && beyond {
+			page = append(page, tag)
+		}
+	}
+	if q.Has == nil && len(page) > q.Limit {
+		return page[:q.Limit], page[q.Limit-1].Name
+	}
+	return page, ""
 }

@@ -56,6 +56,7 @@ type (
 // LoadReadSet loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
 func (r Rows) LoadReadSet(rows *state.Rows) {
 	r.loadLifecycles(rows)
+	r.loadWholePrefs(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).loadReadSet(rows, func(key, name string) state.Row {
 			row := r[RowID{Class: c, Key: key, MemberName: name}]
@@ -64,6 +65,20 @@ func (r Rows) LoadReadSet(rows *state.Rows) {
 			}
 			return row
 		})
+	}
+}
+
+func (r Rows) loadWholePrefs(rows *state.Rows) {
+	for key, whole := range rows.WholePrefs {
+		whole.Fields = nil
+		for id := range r {
+			if id.Class == region.Prefs && id.Key == key && id.LifecyclePart == "" {
+				whole.Fields = append(whole.Fields, state.NamedRow[crdt.Register]{Name: id.MemberName, Value: r[id].Register})
+			}
+		}
+		whole.TooWide = len(whole.Fields) > whole.MaxFields()
+		whole.Loaded = !whole.TooWide
+		rows.WholePrefs[key] = whole
 	}
 }
 
