@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
@@ -36,11 +37,12 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 		return nil, b.err
 	}
 	r := request.AtomicBatch(b.encodedWrites.Bytes())
+	r.MinFormat = max(r.MinFormat, slices.Max(b.formats))
 	claims := b.claimsThatPreventDuplicates()
 	t := &call{request: r, keys: b.keys, canRetryInAnyRegion: len(claims) > 0}
 	response, err := s.runCall(ctx, t, opts)
 	if err == nil {
-		return s.parseAtomicResults(response, b.Len())
+		return s.parseAtomicResults(response, b.outcomes)
 	}
 	refusal := (*LineError)(nil)
 	if errors.As(err, &refusal) && refusal.Line <= b.Len() {
@@ -52,10 +54,10 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	return nil, err
 }
 
-// parseAtomicResults parses the response to a committed atomic batch of count writes. If any write reports
+// parseAtomicResults parses the response to a committed atomic batch. If any write reports
 // ErrNotAcknowledged, the whole batch returns that error.
-func (s *Session) parseAtomicResults(response request.Response, count int) ([]Result, error) {
-	results, err := s.parseResults(response, count)
+func (s *Session) parseAtomicResults(response request.Response, outcomes []*Outcome) ([]Result, error) {
+	results, err := s.parseResults(response, outcomes)
 	if err != nil {
 		return nil, err
 	}

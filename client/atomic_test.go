@@ -83,9 +83,6 @@ func (w shop) allOrNone(t *testing.T) {
 	free.Release("free", "a")
 	_, err = s.Atomic(t.Context(), &free)
 	refusedLine(t, err, client.ErrNotFound, 2, "free")
-	if _, err := s.Do(t.Context(), &free); err == nil {
-		t.Error("Do takes a batch with a handle")
-	}
 	w.counted(t, "whole", "1")
 }
 

@@ -18,10 +18,11 @@ import (
 // Batch holds up to 100,000 writes, of 8 MiB in total, for one request. With Session.Do each write succeeds or fails
 // independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
-	encodedWrites                  bytes.Buffer
-	err                            error   // the first error in validating or encoding a write
-	nextWriteOptions               options // the options for the next write that is added
-	deletingOrExpiringWriteIndexes []int   // ascending indexes of the writes that delete, set an expiry or use IfExists
+	encodedWrites    bytes.Buffer
+	err              error            // the first error in validating or encoding a write
+	nextWriteOptions options          // the options for the next write that is added
+	formats          []format.Version // for each write, the oldest format that supports it
+	outcomes         []*Outcome       // for each write, the argument of Report, or nil
 
 	keys              []string // the key of each write, for choosing a region; "" for the claim or release of a name
 	claimsAndReleases []claimOrRelease
@@ -30,7 +31,7 @@ type Batch struct {
 // Len returns the number of writes.
 func (b *Batch) Len() int { return len(b.keys) }
 
-// Next sets the options Until, Forever or IfExists for the next write that is added to b, and returns b. Options passed
+// Next sets an expiry, a condition or Report for the next write that is added to b, and returns b. Options passed
 // to Do or Atomic apply to each write that has no options of its own.
 //
 //	b.Next(client.Until(end)).PutProfile("session:17", user)
@@ -56,12 +57,17 @@ func (b *Batch) recordError(err error) {
 
 func (b *Batch) appendLine(l batchLine) {
 	b.recordError(checkUTF8(l.Key, l.Tag))
-	if l.Expires = b.nextWriteOptions.expires; b.nextWriteOptions.ifExists {
-		l.IfMatch = "*"
+	o := b.nextWriteOptions
+	if l.Expires, l.IfMatch, l.IfNoneMatch = o.expires, o.ifMatch, o.ifNoneMatch; o.ifExists {
+		l.IfMatch = cmp.Or(l.IfMatch, "*")
 	}
-	if b.nextWriteOptions.hasExpiryOrIfExists() || strings.HasSuffix(l.Op, deleteOpSuffix) {
-		b.deletingOrExpiringWriteIndexes = append(b.deletingOrExpiringWriteIndexes, b.Len())
+	required := o.requiredFormat()
+	if strings.HasSuffix(l.Op, expireOpSuffix) {
+		required = format.Conditional
+	} else if strings.HasSuffix(l.Op, deleteOpSuffix) {
+		required = max(required, format.Deletion)
 	}
+	b.formats, b.outcomes = append(b.formats, required), append(b.outcomes, o.outcome)
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[len(b.keys)-1] = ""
 	}
@@ -88,14 +94,11 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	if b.err != nil || b.Len() == 0 {
 		return nil, b.err
 	}
-	if len(b.claimsAndReleases) > 0 {
-		return nil, errors.New("client: a batch with Claim or Release is for Atomic, not for Do")
-	}
 	r := request.Batch(b.encodedWrites.Bytes())
-	if len(b.deletingOrExpiringWriteIndexes) > 0 {
-		r.MinBatchFormat = format.Deletion
+	if r.MinFormat = slices.Max(b.formats); len(b.claimsAndReleases) > 0 {
+		r.MinFormat = format.Conditional
 	}
-	results, err := s.sendBatch(ctx, r, b.Len(), opts)
+	results, err := s.sendBatch(ctx, r, b.outcomes, opts)
 	if err == nil {
 		s.resendToHomeRegions(ctx, b, results, opts)
 	}
@@ -119,9 +122,9 @@ func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []R
 		if !s.client.hasEndpointIn(home) {
 			continue
 		}
-		r := b.requestForSubset(lines, indexes)
+		r, outcomes := b.requestForSubset(lines, indexes)
 		r.Region = home
-		there, err := s.sendBatch(ctx, r, len(indexes), opts)
+		there, err := s.sendBatch(ctx, r, outcomes, opts)
 		for n, i := range indexes {
 			if results[i].Err = err; n < len(there) {
 				results[i] = there[n]
@@ -130,43 +133,45 @@ func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []R
 	}
 }
 
-// requestForSubset returns a batch request that contains only the writes at the given indexes.
-func (b *Batch) requestForSubset(lines [][]byte, indexes []int) request.Request {
-	r := request.Batch(nil)
+// requestForSubset returns a batch request that contains only the writes at the given indexes, and their outcomes.
+func (b *Batch) requestForSubset(lines [][]byte, indexes []int) (r request.Request, outcomes []*Outcome) {
+	r = request.Batch(nil)
 	for _, i := range indexes { // send each write's original index as its id, from which the server derives the write's idempotency key
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
-		if _, newer := slices.BinarySearch(b.deletingOrExpiringWriteIndexes, i); newer {
-			r.MinBatchFormat = format.Deletion
-		}
+		r.MinFormat, outcomes = max(r.MinFormat, b.formats[i]), append(outcomes, b.outcomes[i])
 	}
-	return r
+	return r, outcomes
 }
 
-// sendBatch sends the batch request r, which has count writes, and returns their results.
-func (s *Session) sendBatch(ctx context.Context, r request.Request, count int, opts []Option) ([]Result, error) {
+// sendBatch sends the batch request r, which has one write for each of outcomes, and returns their results.
+func (s *Session) sendBatch(ctx context.Context, r request.Request, outcomes []*Outcome, opts []Option) ([]Result, error) {
 	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}}
 	response, err := s.runCall(ctx, t, opts)
 	if err != nil {
 		return nil, err
 	}
-	results, err := s.parseResults(response, count)
+	results, err := s.parseResults(response, outcomes)
 	for i := range results {
 		results[i].Err = t.wrapBatchLineError(results[i].Err)
 	}
 	return results, err
 }
 
-// parseResults parses the response to a batch of count writes.
-func (s *Session) parseResults(response request.Response, count int) ([]Result, error) {
-	results := make([]Result, 0, count)
+// parseResults parses the response to a batch with one write for each of outcomes, and fills those that are not nil.
+func (s *Session) parseResults(response request.Response, outcomes []*Outcome) ([]Result, error) {
+	results := make([]Result, 0, len(outcomes))
 	for text := range bytes.Lines(response.NDJSONBody) {
 		result, err := s.parseResult(text)
 		if err != nil {
 			return results, err
 		}
+		if i := len(results); i < len(outcomes) && outcomes[i] != nil {
+			*outcomes[i] = Outcome{}
+			_ = json.Unmarshal(text, outcomes[i]) // parseResult has checked the line
+		}
 		results = append(results, result)
 	}
-	if len(results) != count {
+	if len(results) != len(outcomes) {
 		return results, &unknownOutcomeError{errors.New("the response ends before the last write")}
 	}
 	return results, nil

@@ -15,17 +15,17 @@ import (
 
 const claimOp, releaseOp = "handle.put", "handle.delete"
 
-// Claim adds a write that assigns a handle (a unique name) to claimant. The batch must then be sent with Atomic. Unlike
-// Session.Claim, the write fails with ErrTaken even if the same claimant already holds the handle.
+// Claim adds a write that assigns a handle (a unique name) to claimant. With Do it behaves as Session.Claim does.
+// With Atomic, the write fails with ErrTaken even if the same claimant already holds the handle.
 func (b *Batch) Claim(name, claimant string) { b.appendClaimOrRelease(claimOp, name, claimant) }
 
-// Release adds a write that frees a handle (a unique name) held by claimant. The batch must then be sent with Atomic.
+// Release adds a write that frees a handle (a unique name) held by claimant.
 func (b *Batch) Release(name, claimant string) { b.appendClaimOrRelease(releaseOp, name, claimant) }
 
 func (b *Batch) appendClaimOrRelease(op, name, claimant string) {
 	b.recordError(checkUTF8(claimant))
-	if b.nextWriteOptions.hasExpiryOrIfExists() {
-		b.recordError(errors.New("the options Until, Forever and IfExists are not for handles"))
+	if b.nextWriteOptions.requiredFormat() != 0 {
+		b.recordError(errors.New("expiries, conditions and Report are not for handles"))
 	}
 	b.claimsAndReleases = append(b.claimsAndReleases, claimOrRelease{batchIndex: b.Len(), op: op, name: name, claimant: claimant})
 	b.appendLine(batchLine{Op: op, Key: name, Claimant: claimant})

@@ -46,9 +46,9 @@ func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
 }
 
 // Add changes a counter by the given amount, which may be negative, and returns the new value. An amount of 0 only
-// reads the counter, and cannot be combined with Until, Forever or IfExists.
+// reads the counter, and cannot be combined with an expiry or a condition.
 func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option) (int64, error) {
-	if by == 0 && !(options{}).with(opts).hasExpiryOrIfExists() {
+	if by == 0 && (options{}).with(opts).requiredFormat() == 0 {
 		return s.Counter(ctx, key)
 	}
 	return parseCounterValue(s.do(ctx, request.AddToCounter(key, by), opts...))
@@ -61,7 +61,7 @@ func parseCounterValue(a request.Response, err error) (int64, error) {
 	return strconv.ParseInt(string(a.Value), 10, 64)
 }
 
-// Tags returns the tags of a set in sorted order.
+// Tags returns the tags of a set in sorted order. For a set that may be large, use QueryTags.
 func (s *Session) Tags(ctx context.Context, key string) ([]string, error) {
 	a, err := s.do(ctx, request.Read("tags", key))
 	return a.Tags, err
@@ -186,8 +186,9 @@ type batchLine struct {
 
 	Claimant string `json:"claimant,omitempty"`
 
-	Expires string `json:"expires,omitempty"`
-	IfMatch string `json:"if_match,omitempty"`
+	Expires     string `json:"expires,omitempty"`
+	IfMatch     string `json:"if_match,omitempty"`
+	IfNoneMatch string `json:"if_none_match,omitempty"`
 }
 
 // checkDeletableClass returns an error unless records of class can be deleted and can expire.

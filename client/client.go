@@ -58,13 +58,18 @@ const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 // lagging region may spend catching up with the session.
 const readTimeout = 2 * time.Second
 
+// withDefaultTimeout limits ctx to Config.Timeout, unless it has a deadline.
+func (c *Client) withDefaultTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	if _, bounded := ctx.Deadline(); bounded {
+		return ctx, func() {}
+	}
+	return context.WithTimeout(ctx, c.cfg.Timeout)
+}
+
 // do retries the call's request until it has a final result or ctx ends.
 func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
-	if _, bounded := ctx.Deadline(); !bounded {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, c.cfg.Timeout)
-		defer cancel()
-	}
+	ctx, cancel := c.withDefaultTimeout(ctx)
+	defer cancel()
 	r := t.request
 	t.client, t.requiredRegion = c, r.Region
 	t.endpoints = endpointsInRegionOrAll(cmp.Or(r.Region, c.pinnedPrefixes.homeRegionOf(t.keys...)), c.orderedEndpoints())

@@ -24,7 +24,22 @@ func (b *Batch) Delete(class Class, key string) {
 	b.appendLine(batchLine{Op: string(class) + deleteOpSuffix, Key: key})
 }
 
-const deleteOpSuffix = ".delete"
+const deleteOpSuffix, expireOpSuffix = ".delete", ".expire"
+
+// Expire changes only the expiry of a record, to the given TTL, Until or Forever. It writes no value, and so conflicts
+// with no other write. If the record is absent, the error is ErrNotFound.
+func (s *Session) Expire(ctx context.Context, class Class, key string, expiry Option, opts ...Option) error {
+	if err := checkDeletableClass(class); err != nil {
+		return fmt.Errorf("client: %w", err)
+	}
+	return s.write(ctx, request.Expire(string(class), key), append([]Option{expiry}, opts...)...)
+}
+
+// Expire changes only the expiry of a record.
+func (b *Batch) Expire(class Class, key string, expiry Option) {
+	b.recordError(checkDeletableClass(class))
+	b.Next(expiry).appendLine(batchLine{Op: string(class) + expireOpSuffix, Key: key})
+}
 
 // Expires returns the expiry of a record, or the zero time if it has none. If a record of class profile or prefs does
 // not exist, the error is ErrNotFound. Use Read to get the expiry together with the content.

@@ -20,8 +20,8 @@
 // An atomic batch that claims a handle is retried in any region (see Session.Atomic), and so is an erasure (see
 // Client.Erase). After ErrEscrowUnavailable each other address is tried once.
 //
-// Atomic batches, deletions, and writes with Until, Forever or IfExists cost one more round trip. An older build would
-// ignore the feature and write anyway, so the client first checks which format the address supports.
+// Atomic batches, deletions, expiries, conditions and queries of sets cost one more round trip. An older build would
+// ignore the feature, so the client first checks which format the address supports.
 //
 // Session.Watch reports which records change, and automatically resumes at any address.
 //

@@ -53,7 +53,7 @@ type Matched struct {
 	Unmatched int `json:"unmatched,omitempty"`
 }
 
-// PreviewErasure counts what Erase would remove, and erases nothing. It needs the role operator. The error is
+// PreviewErasure counts what Erase would remove, and erases nothing. It needs the role eraser. The error is
 // ErrOlderBuild if all servers are too old to support previews.
 func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
 	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
@@ -73,7 +73,7 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 }
 
 // Erase starts the permanent removal of the selected data from all regions, and returns the id of the erasure. It needs
-// the role operator. It returns once a second region, if there is one, has stored the request. It accepts no option
+// the role eraser. It returns once a second region, if there is one, has stored the request. It accepts no option
 // other than With.
 //
 // Starting the same erasure twice is harmless, so a request that gets no response is retried at the next address.
@@ -84,8 +84,8 @@ func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id
 	if c.cfg.Ack == All {
 		o.ack = All
 	}
-	if o = o.with(opts); o.idempotencyKey != "" || o.hasExpiryOrIfExists() {
-		return "", errors.New("client: the options Once, Until, Forever and IfExists are not for erasures")
+	if o = o.with(opts); o.idempotencyKey != "" || o.requiredFormat() != 0 {
+		return "", errors.New("client: options other than With are not for erasures")
 	}
 	if err := checkUTF8(keys...); err != nil {
 		return "", fmt.Errorf("client: %w", err)

@@ -27,14 +27,19 @@ const (
 	// ErrOutdated means that the text has changed, and the version on which the edit is based has been
 	// garbage-collected. Rebase the edit on the current version, which Splice returns with this error.
 	ErrOutdated = request.Reason("outdated")
-	// ErrGone means that a write with IfExists was refused: the record was deleted, has expired, or never existed.
+	// ErrGone means that a write with IfExists or IfMatch was refused: the record was deleted, has expired, or never existed.
 	ErrGone = request.Reason("gone")
+	// ErrExists means that a write with IfAbsent was refused, because the record exists.
+	ErrExists = request.Reason("exists")
+	// ErrChanged means that a write with IfMatch was refused, because the record has another entity tag now.
+	ErrChanged = request.Reason("changed")
+	// ErrNotModified means that the record still has the entity tag that was passed to Session.Get.
+	ErrNotModified = request.NotModified
 	// ErrErased means that a write was refused because its key, name or claimant is being erased (see Client.Erase).
 	// Writes are accepted again when every region has deleted the data.
 	ErrErased = request.Reason("erased")
 	// ErrOlderBuild means that the request had no effect, because the region or router named in the error runs a build
-	// that does not support it. It applies to erasures, atomic batches, deletions, and writes with Until, Forever or
-	// IfExists.
+	// that does not support it.
 	ErrOlderBuild = request.Reason("older-build")
 	// ErrBehind means that no reachable region has caught up with the session. Wait until an up-to-date region is
 	// reachable, or call Session.Reset to read older data.

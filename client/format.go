@@ -37,8 +37,9 @@ func (c *Client) checkFormatSupported(ctx context.Context, e *endpoint, r reques
 
 // describeFormatFeatures names the features that version introduced, for error messages.
 func describeFormatFeatures(version format.Version) string {
-	if version == format.Atomic {
-		return "atomic batches"
-	}
-	return "deletions, Until or IfExists"
+	return map[format.Version]string{
+		format.Deletion:    "deletions, Until or IfExists",
+		format.Atomic:      "atomic batches",
+		format.Conditional: "entity tags, IfAbsent, Report, TTL, Expire, queries of sets or conflicts, or handles in Do",
+	}[version]
 }

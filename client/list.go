@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -17,7 +18,7 @@ type Range = request.Range
 // listPage is one page of the response to a list request.
 type listPage struct {
 	request.Response
-	records []Record
+	records []Item
 }
 
 // List yields the records of a range in byte order of their keys. It reads one page at a time, each from its own
@@ -28,11 +29,18 @@ type listPage struct {
 // range was omitted because it is pinned to another region, List yields ErrPinned after the last record.
 func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
+		s.ListItems(ctx, class, of, -1)(func(item Item, err error) bool { return yield(item.Record, err) })
+	}
+}
+
+// ListItems is like List, but yields items. Unless maxTags is negative, each set is cut to that many tags, and has its Size.
+func (s *Session) ListItems(ctx context.Context, class Class, of Range, maxTags int) iter.Seq2[Item, error] {
+	return func(yield func(Item, error) bool) {
 		elsewhere := map[string]string{}
 		for rest, region, more := of, "", true; more; {
-			p, err := s.fetchPage(ctx, class, rest, region)
+			p, err := s.fetchPage(ctx, class, rest, maxTags, region)
 			if err != nil {
-				yield(Record{}, err)
+				yield(Item{}, err)
 				return
 			}
 			for _, record := range p.records {
@@ -44,14 +52,17 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 			rest.After, region, more = p.NextCursor, p.NextPageRegion, p.NextCursor != ""
 		}
 		if len(elsewhere) > 0 {
-			yield(Record{}, fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, elsewhere))
+			yield(Item{}, fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, elsewhere))
 		}
 	}
 }
 
 // fetchPage reads one page of a listing from the given region. If region is "", it chooses one that stores the keys.
-func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region string) (listPage, error) {
+func (s *Session) fetchPage(ctx context.Context, class Class, of Range, maxTags int, region string) (listPage, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
+	if class == ClassTags && maxTags >= 0 {
+		r.Path, r.MinFormat = fmt.Sprintf("%s&tags=%d", r.Path, maxTags), format.Conditional
+	}
 	if r.Region = region; region != "" {
 		return s.readPage(ctx, r)
 	}

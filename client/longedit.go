@@ -31,7 +31,7 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	e.Seen = cmp.Or(e.Seen, read.Version)
 	var late error
 	for i, part := range splitEdit(key, e) {
-		edited, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withIdempotencyKeySuffix(i)))
+		edited, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], forEditPart(i)))
 		switch {
 		case errors.Is(err, ErrNotAcknowledged): // this part of the edit was committed, so continue
 			late = err
@@ -44,9 +44,12 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []
 	return edited, late
 }
 
-// withIdempotencyKeySuffix returns an option that appends the part number i to the idempotency key, if the edit has one.
-func withIdempotencyKeySuffix(i int) Option {
+// forEditPart returns an option that appends the part number i to the idempotency key, if the edit has one.
+func forEditPart(i int) Option {
 	return func(o *options) {
+		if i > 0 {
+			o.ifNoneMatch = "" // the first part has created the record
+		}
 		if o.idempotencyKey != "" {
 			o.idempotencyKey = fmt.Sprintf("%s/%d", o.idempotencyKey, i)
 		}

@@ -1,11 +1,15 @@
 package client
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"net/url"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -13,10 +17,12 @@ import (
 type Option func(*options)
 
 type options struct {
-	idempotencyKey string
-	ack            Ack
-	expires        string // the value of the X-Expires header
-	ifExists       bool
+	idempotencyKey       string
+	ack                  Ack
+	expires              string // the value of the X-Expires header
+	ifExists             bool
+	ifMatch, ifNoneMatch string
+	outcome              *Outcome
 }
 
 // Once gives a write an idempotency key of 1 to 256 bytes, so that repeating the write within 24 h has no effect. Only
@@ -37,12 +43,40 @@ func Until(expiry time.Time) Option {
 	return func(o *options) { o.expires = expiry.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano) }
 }
 
+// TTL is like Until, but the record expires d after the commit, by the region's clock. The least d is 1 ms.
+func TTL(d time.Duration) Option {
+	return func(o *options) { o.expires = fmt.Sprintf("%dms", max(d.Milliseconds(), 1)) }
+}
+
 // Forever removes the record's expiry.
 func Forever() Option { return func(o *options) { o.expires = "never" } }
 
 // IfExists makes the write fail with ErrGone unless the record exists in the responding region. It does not apply to
 // the classes handle and stock.
 func IfExists() Option { return func(o *options) { o.ifExists = true } }
+
+// IfAbsent is the opposite of IfExists: it makes the write fail with ErrExists if the responding region has the record.
+func IfAbsent() Option { return func(o *options) { o.ifNoneMatch = "*" } }
+
+// IfMatch makes a write to a profile or prefs fail with ErrChanged or ErrGone, unless the record has this entity tag in
+// the responding region. Other regions are not asked. An empty tag matches no record.
+func IfMatch(etag string) Option {
+	return func(o *options) { o.ifMatch = cmp.Or(headerSafeETag(etag), "unknown") }
+}
+
+// headerSafeETag unquotes an entity tag, and escapes what no tag of a record contains, so that it matches nothing.
+func headerSafeETag(etag string) string { return url.QueryEscape(request.BareETag(etag)) }
+
+// Outcome is what a region has reported about one write.
+type Outcome struct {
+	ETag    string          // the entity tag of a profile or prefs after the write, or its current one after ErrChanged
+	Value   json.RawMessage // the current value, after ErrChanged
+	Changed *bool           // whether AddTag or RemoveTag has changed the set; nil if the region did not say
+}
+
+// Report stores the outcome of the write in *into. For a write of a batch, pass it to Batch.Next. An atomic batch
+// reports only a commit whose response has arrived.
+func Report(into *Outcome) Option { return func(o *options) { o.outcome = into } }
 
 // with returns a copy of o with opts applied.
 func (o options) with(opts []Option) options {
@@ -52,14 +86,20 @@ func (o options) with(opts []Option) options {
 	return o
 }
 
-// hasExpiryOrIfExists reports whether Until, Forever or IfExists is set.
-func (o options) hasExpiryOrIfExists() bool { return o.expires != "" || o.ifExists }
+// requiredFormat returns the oldest format that supports the options. It is 0 if only Once and With are set.
+func (o options) requiredFormat() format.Version {
+	if o.outcome != nil {
+		return format.Conditional
+	}
+	return request.Request{Expires: o.expires, IfMatch: o.ifExists, IfMatchETag: o.ifMatch, IfNoneMatch: o.ifNoneMatch}.RequiredFormat()
+}
 
 // apply validates the options and copies them into the write request r.
 func (o options) apply(r *request.Request) error {
 	if len(o.idempotencyKey) > 256 || strings.ContainsFunc(o.idempotencyKey, unicode.IsControl) || !o.ack.valid() {
 		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.idempotencyKey, o.ack)
 	}
+	r.IfMatchETag, r.IfNoneMatch, r.MinFormat = o.ifMatch, o.ifNoneMatch, max(r.MinFormat, o.requiredFormat())
 	r.IdempotencyKey, r.Ack, r.Expires, r.IfMatch = o.idempotencyKey, string(o.ack), o.expires, o.ifExists
 	return nil
 }

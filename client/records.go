@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -15,6 +16,43 @@ import (
 type Ref struct {
 	Class Class  `json:"class"`
 	Key   string `json:"key"`
+}
+
+// Item is a Record with its entity tag or, for a part of a set, the set's size.
+type Item struct {
+	Record
+	ETag string `json:"etag,omitempty"` // identifies the version of a profile or prefs, for IfMatch; empty from an older build
+	Size int64  `json:"size,omitempty"` // the number of tags in the whole set, if only a part was requested
+	Next string `json:"next,omitempty"` // TagQuery.After for the next page; empty on the last page
+}
+
+// TagQuery selects a part of a set: a page, or the tags in Has. The zero value selects only the size.
+type TagQuery struct {
+	Limit      int    // the number of tags in the page, at most 1,000
+	After      string // the page begins after this tag, in the direction of the page
+	Descending bool
+	Has        []string // up to 100 tags, of which those in the set are returned; it overrides the other fields
+}
+
+// readLine returns the line of a multi-record read that applies q to the set with the given key.
+func (q TagQuery) readLine(key string) map[string]any {
+	if len(q.Has) > 0 {
+		return map[string]any{"class": ClassTags, "key": key, "has": q.Has}
+	}
+	line := map[string]any{"class": ClassTags, "key": key, "limit": q.Limit, "after": q.After}
+	if q.Descending {
+		line["order"] = "desc"
+	}
+	return line
+}
+
+// QueryTags reads a part of a set, and its size. The cost does not grow with the set.
+func (s *Session) QueryTags(ctx context.Context, key string, q TagQuery) (Item, error) {
+	items, err := s.ReadItems(ctx, map[string]TagQuery{key: q}, Ref{ClassTags, key})
+	if err != nil {
+		return Item{}, err
+	}
+	return items[0], items[0].Err
 }
 
 // Decode returns r.Err if that is set, and otherwise unmarshals r.Value into the value that into points to.
@@ -27,17 +65,32 @@ func (r Record) Decode(into any) error {
 
 // Read reads up to 1,000 records of any classes from one snapshot, and returns them in the order of refs. If some
 // records are pinned to another region, and the client has an address there, all records are read in that region.
-func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
+func (s *Session) Read(ctx context.Context, refs ...Ref) (records []Record, err error) {
+	items, err := s.ReadItems(ctx, nil, refs...)
+	for _, item := range items {
+		records = append(records, item.Record)
+	}
+	return records, err
+}
+
+// ReadItems is like Read, but returns items. Of a set whose key is in queries, it reads only what that query selects.
+func (s *Session) ReadItems(ctx context.Context, queries map[string]TagQuery, refs ...Ref) ([]Item, error) {
 	if len(refs) == 0 {
 		return nil, nil
 	}
-	var lines bytes.Buffer
+	r := request.ReadMany(nil)
 	for _, ref := range refs {
-		if err := errors.Join(checkUTF8(ref.Key), json.NewEncoder(&lines).Encode(ref)); err != nil {
+		var line any = ref
+		q, ok := queries[ref.Key]
+		if ok && ref.Class == ClassTags {
+			line, r.MinFormat = q.readLine(ref.Key), format.Conditional
+		}
+		text, err := json.Marshal(line)
+		if err := cmp.Or(err, checkUTF8(ref.Key, q.After), checkUTF8(q.Has...)); err != nil {
 			return nil, err
 		}
+		r.Body = append(append(r.Body, text...), '\n')
 	}
-	r := request.ReadMany(lines.Bytes())
 	r.Region = s.client.firstKnownHomeRegion(refs)
 	records, err := s.readRecords(ctx, r, refs)
 	if home := s.client.firstKnownHomeRegion(refs); err == nil && home != r.Region {
@@ -49,12 +102,12 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 
 // readRecords sends a multi-record read, and returns one record for each of refs. If the response says that a key is
 // pinned to another region, it caches that region.
-func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
+func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref) ([]Item, error) {
 	response, err := s.do(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	records, lines := make([]Record, len(refs)), json.NewDecoder(bytes.NewReader(response.NDJSONBody))
+	records, lines := make([]Item, len(refs)), json.NewDecoder(bytes.NewReader(response.NDJSONBody))
 	for i, ref := range refs {
 		var line json.RawMessage
 		p := &Problem{}

@@ -52,15 +52,18 @@ func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (re
 // runCall sends the call's request with retries, and merges the version vector of the response into the session. The
 // caller can inspect the call's retry state afterwards.
 func (s *Session) runCall(ctx context.Context, t *call, opts []Option) (request.Response, error) {
-	r := &t.request
+	r, o := &t.request, options{ack: s.client.cfg.Ack}.with(opts)
 	if !r.IsRead() {
-		if err := (options{ack: s.client.cfg.Ack}).with(opts).apply(r); err != nil {
+		if err := o.apply(r); err != nil {
 			return request.Response{}, err
 		}
 	}
 	r.MinVector = s.Seen()
 	response, err := s.client.do(ctx, t)
 	s.mergeVector(cmp.Or(response.HeaderVector, response.Vector))
+	if o.outcome != nil {
+		*o.outcome = Outcome{response.ETag, response.Value, response.Changed}
+	}
 	return response, err
 }
 

@@ -51,8 +51,8 @@ func (b *Batch) AddStock(key string, units int64) { b.appendStockWrite("stock.ad
 func (b *Batch) TakeStock(key string, units int64) { b.appendStockWrite("stock.take", key, units) }
 
 func (b *Batch) appendStockWrite(op, key string, units int64) {
-	if b.nextWriteOptions.hasExpiryOrIfExists() {
-		b.recordError(errors.New("the options Until, Forever and IfExists are not for stock"))
+	if b.nextWriteOptions.requiredFormat() != 0 {
+		b.recordError(errors.New("expiries, conditions and Report are not for stock"))
 	}
 	b.appendLine(batchLine{Op: op, Key: key, By: &units})
 }

@@ -17,6 +17,9 @@ type Response struct {
 	Claimant    string          `json:"claimant"` // the holder of a handle (a unique name)
 	OwnerRegion string          `json:"owner"`    // the leader region of the requested handle (a unique name)
 	Vector      string          `json:"version_vector"`
+	ETag        string          `json:"etag"`    // the entity tag of a profile or prefs, without quotes
+	Changed     *bool           `json:"changed"` // whether a write has changed a set; nil if the response does not say
+	Conflicts   json.RawMessage `json:"conflicts"`
 
 	Level                                // the inventory counts of a stock record
 	UnitsByRegion       map[string]int64 `json:"shares"`    // the units that each region can sell; set by reads of a stock

@@ -32,8 +32,12 @@ func DeletesRecord(method, path string) bool {
 
 // RequiredFormat returns the oldest data format version that supports the request, or 0 if every build supports it.
 func (r Request) RequiredFormat() format.Version {
-	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
-		return max(r.MinBatchFormat, format.Deletion)
+	isDuration := strings.TrimRight(r.Expires, "smhd") != r.Expires
+	if isDuration || r.IfMatchETag != "" || r.IfNoneMatch != "" {
+		return max(r.MinFormat, format.Conditional)
 	}
-	return r.MinBatchFormat
+	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
+		return max(r.MinFormat, format.Deletion)
+	}
+	return r.MinFormat
 }

@@ -2,6 +2,7 @@ package request
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,14 +38,14 @@ func (r Request) Open(ctx context.Context, client *http.Client, baseURL string) 
 	// could reach another region and be applied twice.
 	for name, value := range map[string]string{
 		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.IdempotencyKey,
-		"X-Expires": r.Expires, "traceparent": r.TraceParent, "tracestate": r.TraceState,
+		"X-Expires": r.Expires, "traceparent": r.TraceParent, "tracestate": r.TraceState, "If-None-Match": quoteETag(r.IfNoneMatch),
 	} {
 		if value != "" {
 			req.Header[name] = []string{value}
 		}
 	}
-	if r.IfMatch {
-		req.Header.Set("If-Match", "*")
+	if r.IfMatch || r.IfMatchETag != "" {
+		req.Header.Set("If-Match", cmp.Or(quoteETag(r.IfMatchETag), "*"))
 	}
 	if r.WaitSeconds > 0 {
 		req.Header.Add("Prefer", "wait="+strconv.Itoa(r.WaitSeconds))
@@ -57,6 +58,16 @@ func (r Request) Open(ctx context.Context, client *http.Client, baseURL string) 
 	}
 	return client.Do(req)
 }
+
+func quoteETag(tag string) string {
+	if tag == "" || tag == "*" {
+		return tag
+	}
+	return `"` + tag + `"`
+}
+
+// BareETag returns an entity tag without its quotes, and without the prefix of the weak form.
+func BareETag(tag string) string { return strings.Trim(strings.TrimPrefix(tag, "W/"), `"`) }
 
 // Do sends the request once and parses the response. An error response is returned as a *Problem.
 func Do(ctx context.Context, client *http.Client, baseURL string, r Request) (Response, error) {

@@ -15,7 +15,7 @@ type Request struct {
 	Path   string // the escaped path, including the query
 	Body   []byte
 
-	MinBatchFormat format.Version // the oldest format version that supports all writes of a batch; 0 if every version does
+	MinFormat format.Version // the oldest format version that supports the path and the body; 0 if every version does
 
 	// The following fields are sent as headers unless they are zero.
 
@@ -25,8 +25,10 @@ type Request struct {
 	Region                string // X-Only-Region: the only region that may perform the write
 	WaitSeconds           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
 	PreferMinimalResponse bool   // Prefer: return=minimal: the response to a write may omit the body
-	Expires               string // X-Expires: the record's expiry in RFC 3339 format, or "never"
+	Expires               string // X-Expires: the record's expiry in RFC 3339 format, a duration, or "never"
 	IfMatch               bool   // If-Match: *: the write is refused unless the record exists
+	IfMatchETag           string // If-Match with this entity tag, given without quotes; it overrides IfMatch
+	IfNoneMatch           string // If-None-Match: "*", or an entity tag without quotes
 
 	TraceParent, TraceState string // traceparent and tracestate of W3C Trace Context
 }
@@ -54,6 +56,11 @@ func Delete(class, key string) Request {
 	return Request{Method: http.MethodDelete, Path: recordPath(class, key)}
 }
 
+// Expire returns a request that changes only the expiry of a record, to the value that the caller sets in Expires.
+func Expire(class, key string) Request {
+	return Request{Method: http.MethodPost, Path: recordPath(class, key) + "/expire", MinFormat: format.Conditional}
+}
+
 // Batch returns a request for many independent writes, one JSON object per line.
 func Batch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: batchPath, Body: lines}
@@ -62,7 +69,7 @@ func Batch(lines []byte) Request {
 // AtomicBatch returns a request for a batch whose writes all commit or all fail. The writes may claim and release unique
 // names.
 func AtomicBatch(lines []byte) Request {
-	return Request{Method: http.MethodPost, Path: atomicBatchPath, Body: lines, MinBatchFormat: format.Atomic}
+	return Request{Method: http.MethodPost, Path: atomicBatchPath, Body: lines, MinFormat: format.Atomic}
 }
 
 const (

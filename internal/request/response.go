@@ -47,6 +47,9 @@ func (r Reason) Error() string { return string(r) }
 // NotReady means that the region is not serving requests at the moment.
 const NotReady Reason = "not-ready"
 
+// NotModified means that the record still has the entity tag that a read sent in If-None-Match.
+const NotModified Reason = "not-modified"
+
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }
 
 // ParseResponse parses body as ParseBody does, and adds the values from the headers of resp.
@@ -56,6 +59,10 @@ func (r Request) ParseResponse(resp *http.Response, body []byte) (Response, erro
 	response.HeaderVector = resp.Header.Get("X-Version-Vector")
 	response.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // the zero time if the header is missing
 	response.Vector = cmp.Or(response.Vector, response.HeaderVector)
+	response.ETag = BareETag(cmp.Or(response.ETag, resp.Header.Get("ETag")))
+	if changed := resp.Header.Get("X-Changed"); changed != "" {
+		response.Changed = new(changed == "true")
+	}
 	return response, err
 }
 
@@ -78,9 +85,13 @@ func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 	switch {
 	case status >= 400:
 		if err = json.Unmarshal(body, p); err == nil && !p.Foreign() {
-			p.Status = status
+			if p.Status = status; p.Name() == "changed" {
+				_ = json.Unmarshal(body, &a) // the problem also has the record's current value and entity tag
+			}
 			return a, p
 		}
+	case status == http.StatusNotModified && r.IfNoneMatch != "" && r.IsRead():
+		return a, NotModified
 	case status/100 != 2: // a redirection: neither regions nor routers send one
 	case r.PreferMinimalResponse && status == http.StatusNoContent:
 		return a, nil
