@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/problem"
 	"github.com/pangea-db/pangea/internal/request"
@@ -21,6 +23,8 @@ type RegionReply struct {
 	DurationSeconds float64         `json:"seconds"`           // the duration of the request
 	Body            json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
 	Expires         string          `json:"expires,omitempty"` // the record's expiry, from the header X-Expires
+	ETag            string          `json:"etag,omitempty"`    // the record's entity tag, without quotes
+	Format          format.Version  `json:"format,omitempty"`  // the region's X-Format; set for reads of records
 }
 
 const (
@@ -51,7 +55,25 @@ func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.
 	case !json.Valid(body):
 		return errorReply(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
 	}
-	return RegionReply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
+	return RegionReply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires"), request.BareETag(resp.Header.Get("ETag")), 0}
+}
+
+// readFromRegion is like callRegion, but reads the region's format first, and appends setQuery to the path if the
+// region can read a part of a set.
+func (c *Console) readFromRegion(ctx context.Context, from topology.Region, r request.Request, setQuery string) RegionReply {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	resp, _, err := request.Request{Method: http.MethodGet, Path: request.HealthPath}.Send(ctx, c.client, "http://"+from.HTTP)
+	if err != nil {
+		return errorReply(from.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", from.Name, shortErrorMessage(err))
+	}
+	version := request.ParseFormat(resp.Header.Get(request.FormatHeader))
+	if version >= format.Conditional && strings.HasPrefix(r.Path, "/tags") {
+		r.Path += setQuery
+	}
+	reply := c.callRegion(ctx, from, r)
+	reply.Format = version
+	return reply
 }
 
 func errorReply(region string, status int, format string, args ...any) RegionReply {

@@ -33,7 +33,7 @@ func (c *Console) serveRecordList(w http.ResponseWriter, r *http.Request) {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
 			continue
 		}
-		if reply = c.callRegion(r.Context(), from, request.List(class.String(), of)); reply.Status < http.StatusInternalServerError {
+		if reply = c.readFromRegion(r.Context(), from, request.List(class.String(), of), "&tags=10"); reply.Status < http.StatusInternalServerError {
 			break
 		}
 	}
@@ -68,7 +68,7 @@ func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
 		if refusal, pinned := c.refuseIfPinnedElsewhere(class, key, in); pinned {
 			return refusal
 		}
-		return c.callRegion(r.Context(), in, asked)
+		return c.readFromRegion(r.Context(), in, asked, "?limit=100")
 	}))
 }
 

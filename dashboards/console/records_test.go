@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net"
 	"net/http"
 	"slices"
@@ -50,6 +51,18 @@ func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	replied(t, write("us", `{"op":"stock.take","key":"lamp"}`), 409, "sold-out")
 	replied(t, got[[]console.RegionReply](t, c, "GET", "owners", "")[1], 200, `"homes"`)
 	replied(t, got[[]console.RegionReply](t, c, "GET", "erasures", "")[1], 200, `"erasures":[]`)
+
+	var fans strings.Builder
+	for i := range 150 {
+		fmt.Fprintf(&fans, `{"op":"tags.add","key":"fans","tag":"%03d"}`+"\n", i)
+	}
+	w.RetryBatch(t, "us", fans.String())
+	replied(t, read("class=tags&key=fans")[0], 200, `"099"]`)
+	replied(t, got[console.RegionReply](t, c, "GET", "records?class=tags", ""), 200, `"009"]`)
+	replied(t, write("us", `{"op":"prefs.patch","key":"tab","value":{"n":1}}`), 200, "")
+	edit := `{"op":"prefs.patch","key":"tab","value":{"n":2},"if_match":"` + read("class=prefs&key=tab")[0].ETag + `"}`
+	replied(t, write("us", edit), 200, `"etag"`)
+	replied(t, write("us", edit), 412, "changed")
 
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	replied(t, write("us", "{\"op\":\"profile.put\",\n\"key\":\"a/b\",\"value\":{\"name\":\"Ada\",\"city\":\"<Boston>\"}}"), 200, "")

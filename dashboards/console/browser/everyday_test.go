@@ -77,3 +77,46 @@ func TestRecords_KeepTheirExpiry(t *testing.T) {
 	}
 	p.quiet()
 }
+
+func TestRecords_KeepOthersEditsAndShowLargeSets(t *testing.T) {
+	p := open(t, "http://"+start(t, stacktest.RootDirWithPrograms(t, "us")).Topology().Regions[0].Router+"/console")
+	p.look(1440, 900, "light")
+	otherTab := func(lines string) {
+		evaluate[string](p, `fetch('/batch', {method: 'POST', body: `+lines+`.map(l => JSON.stringify(l)).join('\n')}).then(r => r.text())`)
+	}
+	for class, op := range map[string]string{"profile": "put", "prefs": "patch"} {
+		p.openRecord(class, "ada")
+		p.allHave("nothing")
+		write := fmt.Sprintf(`[{op: '%s.%s', key: 'ada', value: {by: 'other'}}]`, class, op)
+		for _, c := range []struct{ lines, stays, said string }{
+			{write, "other", "changed"}, // it creates the record
+			{write, "other", "changed"},
+			{`[{op: '` + class + `.delete', key: 'ada'}]`, "nothing", "deleted"},
+		} {
+			p.fill("#record textarea", `{"by":"mine"}`)
+			otherTab(c.lines)
+			p.allHave(c.stays)
+			p.click(`#record [data-op="` + op + `"]`)
+			p.says("#record .said", "Not saved: somebody has "+c.said)
+			p.allHave(c.stays)
+			p.view(t.ArtifactDir() + "/refused.png")
+			p.click(`#record [data-op="` + op + `"]`) // with the text that was typed before the refusal
+			p.allHave("mine")
+			p.edit("us", op, `{"by":"again"}`)
+			p.allHave("again")
+		}
+	}
+
+	otherTab(`Array.from({length: 2000}, (_, i) => ({op: 'tags.add', key: 'fans', tag: 'fan' + (1000 + i)}))`)
+	p.openRecord("tags", "fans")
+	p.edit("us", "add", "zoe")
+	p.allHave("2,001 tags: fan1000, ")
+	p.allHave("fan1099, …")
+	p.says("#records .keys", "2,001 tags")
+	const largest = `Math.max(...performance.getEntriesByType('resource').filter(r => r.name.includes('/console/record')).map(r => r.decodedBodySize))`
+	if size := evaluate[int](p, largest); size > 2000 {
+		t.Errorf("the page has received a response of %d bytes", size)
+	}
+	p.accessibleIn("#records")
+	p.quiet()
+}

@@ -23,7 +23,7 @@ const timeout = 5000 // ms without a snapshot before the page shows a warning
 // too.
 function layOut(world) {
   const operates = world.role === 'operator', root = document.documentElement
-  text(find('#title'), `console of ${world.title}${operates ? '' : `, for a ${world.role}`}`)
+  text(find('#title'), `console of ${world.title}${operates ? '' : `, for the role ${world.role}`}`)
   root.classList.toggle('faults-on', world.faults && operates)
   root.classList.toggle('may-operate', operates)
   root.classList.toggle('may-write', world.role !== 'reader')

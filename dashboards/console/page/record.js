@@ -7,6 +7,7 @@ import * as api from './api.js'
 
 const maxValueChars = 4000 // longer values are truncated for display
 const maxConflicts = 8 // a snapshot with this many conflicts may have omitted others
+const conditionalFormat = 8 // the first format with entity tags
 
 export class Record {
   constructor(world, changed) {
@@ -25,7 +26,7 @@ export class Record {
 
   open(kind, key) {
     const of = classes[kind]
-    this.opened = { kind, key, unfilled: of.filled, unsearched: true, expires: false }
+    this.opened = { kind, key, unfilled: of.filled, unsearched: true, expires: false, etags: [], holders: null }
     this.root.hidden = false
     find('#records .invitation').hidden = true
     find('#record h3').replaceChildren(element('small', {}, `${kind} `), element('code', {}, key))
@@ -58,12 +59,49 @@ export class Record {
    * @returns {Promise<string>} the outcome, as a sentence
    */
   async write(line) {
-    const conditional = this.opened.expires && !line.op.endsWith('.delete')
-    const reply = await api.write(this.where.value, conditional ? { ...line, if_match: '*' } : line)
+    const opened = this.opened, region = this.where.value, deletes = line.op.endsWith('.delete')
+    const copy = classes[opened.kind].tagged ? await this.copyIn(opened, region) : {}
+    if (copy.status >= 500) return `Not saved: ${copy.answer.detail}`
+    const mustExist = opened.expires && !deletes
+    const reply = await api.write(region, { ...line, ...this.condition(opened, copy, mustExist) })
     this.refresh()
     this.changed()
-    if (reply.status === 412) return `Not saved: the record has expired, or ${reply.region} does not have it. Open the key again to create a record without an expiry.`
-    return api.succeeded(reply) ? `${reply.region} has committed it in ${milliseconds(reply.seconds)}.` : reply.answer.detail
+    if (reply.status === 412) return this.refused(opened, reply, copy, mustExist)
+    if (!api.succeeded(reply)) return reply.answer.detail
+    if (reply.answer.etag) opened.etags.push(reply.answer.etag)
+    if (deletes) opened.holders?.clear()
+    else opened.holders?.add(region)
+    return `${region} has committed it in ${milliseconds(reply.seconds)}.`
+  }
+
+  // remember notes, at the first read, which regions hold the record, and in which versions. Later reads add nothing:
+  // the user may overwrite only the versions that they opened, wrote, or were warned about.
+  remember(opened, replies) {
+    if (opened.holders) return
+    opened.holders = new Set(replies.filter(api.succeeded).map(r => r.region))
+    opened.etags = replies.map(r => r.etag).filter(Boolean)
+  }
+
+  async copyIn(opened, region) {
+    const replies = await api.read(opened.kind, opened.key)
+    this.remember(opened, replies)
+    return replies.find(r => r.region === region)
+  }
+
+  // condition returns the members of a batch line that refuse the write unless the region has a version that the user knows.
+  condition({ etags, holders }, { format = 0, etag, region }, mustExist) {
+    if (format < conditionalFormat) return mustExist ? { if_match: '*' } : {}
+    if (!etag && !mustExist && !holders.has(region)) return { if_none_match: '*' }
+    return { if_match: etags.includes(etag) ? etag : etags.at(-1) ?? 'unknown' }
+  }
+
+  // refused explains a 412, and lets the next attempt overwrite the version that caused it.
+  refused(opened, { region, answer }, copy, mustExist) {
+    const gone = answer.type.endsWith('/gone')
+    if (gone && mustExist) return `Not saved: the record has expired, or ${region} does not have it. Open the key again to create a record without an expiry.`
+    if (gone) opened.holders.delete(region)
+    else opened.etags.push(answer.etag ?? copy.etag ?? 'unknown')
+    return `Not saved: somebody has ${gone ? 'deleted' : 'changed'} this record in ${region} since you opened it. Your text is kept. Compare it with the copies above, and press again to go ahead.`
   }
 
   async read() {
@@ -74,6 +112,7 @@ export class Record {
     const values = replies.map(r => shown(opened.kind, r, 1))
     values.forEach((value, i) => text(this.copies[i], shorten(value, maxValueChars)))
     replies.forEach((r, i) => text(this.expiries[i], expiry(r.expires)))
+    this.remember(opened, replies)
     opened.expires ||= replies.some(r => r.expires)
     this.compare(values.map((value, i) => `${value}\n${replies[i].expires}`).filter((_, i) => [200, 404].includes(replies[i].status)), values.length)
     const first = replies.findIndex(api.succeeded)
