@@ -74,7 +74,7 @@ func loginKey(me, cookie string) string {
 func (v *visit) beginLogin(ctx context.Context, me string) error {
 	cookie := me + rand.Text()
 	v.setCookie("login", cookie)
-	return v.PutProfile(ctx, loginKey(me, cookie), v.Name, client.Until(time.Now().Add(v.login)))
+	return v.PutProfile(ctx, loginKey(me, cookie), v.Name, client.TTL(v.login))
 }
 
 func logOut(ctx context.Context, v *visit) (any, error) {
@@ -104,10 +104,10 @@ func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.
 	return v, ignoreError(err, client.ErrNotFound)
 }
 
-// requireLogin refuses the action unless the visitor is logged in.
+// requireLogin refuses the action unless the visitor is logged in. It also tries to extend the login.
 func requireLogin(do action) action {
 	return func(ctx context.Context, v *visit) (any, error) {
-		if v.me == "" {
+		if v.me == "" || errors.Is(v.Expire(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")), client.TTL(v.login)), client.ErrNotFound) {
 			return nil, refusal("Please log in.")
 		}
 		return do(ctx, v)

@@ -86,10 +86,9 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 		}
 		_, err = v.Atomic(ctx, v.orderOf(c, order)) // a partitioned region cannot claim, but can sell its own units
 	}
-	switch {
-	case errors.Is(err, client.ErrSoldOut):
+	if errors.Is(err, client.ErrSoldOut) {
 		return nil, refusal("Sorry, too few are left.")
-	case errors.Is(err, client.ErrEscrowUnavailable):
+	} else if errors.Is(err, client.ErrEscrowUnavailable) {
 		return nil, refusal("The rest is in a region that we cannot reach. Please try later.")
 	}
 	return message("Your order is placed."), ignoreError(ignoreError(err, client.ErrTaken), client.ErrGone) // these errors mean that another request placed the order

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -47,30 +48,42 @@ type person struct {
 	Blocked  bool   `json:"blocked,omitempty"`
 }
 
-// showPeople lists the ten accounts after the form's name "after", each with its relation to the visitor.
+// showPeople lists the ten accounts after the form's name "after".
 func showPeople(ctx context.Context, v *visit) (any, error) {
-	const size, sets = 10, 3
-	refs := []client.Ref{v.ownRef(client.ClassTags, "following"), v.ownRef(client.ClassTags, "followers"), v.ownRef(client.ClassTags, "blocked")}
 	var ids []string
-	for name, err := range v.List(ctx, client.ClassHandle, client.Range{Prefix: "name/", After: "name/" + v.form("after"), PageSize: size}) {
+	for name, err := range v.List(ctx, client.ClassHandle, client.Range{Prefix: "name/", After: "name/" + v.form("after"), PageSize: 10}) {
 		if err != nil {
 			return nil, err
-		}
-		refs = append(refs, client.Ref{Class: client.ClassPrefs, Key: "account/" + name.Claimant})
-		if ids = append(ids, name.Claimant); len(ids) == size {
+		} else if ids = append(ids, name.Claimant); len(ids) == 10 {
 			break
 		}
 	}
-	records, err := v.Read(ctx, refs...)
-	people := []person{}
+	return v.readPeople(ctx, ids)
+}
+
+func showFollowers(ctx context.Context, v *visit) (any, error) {
+	page, err := v.QueryTags(ctx, v.me+"followers", client.TagQuery{Limit: 10, After: v.form("after")})
+	people, failed := v.readPeople(ctx, page.Tags)
+	return object{"size": page.Size, "people": people, "next": page.Next}, cmp.Or(err, failed)
+}
+
+// readPeople returns the accounts with the given ids, each with its relation to the visitor. It reads no whole set.
+func (v *visit) readPeople(ctx context.Context, ids []string) ([]person, error) {
+	people, refs, queries := []person{}, []client.Ref{}, map[string]client.TagQuery{}
+	for _, set := range []string{v.me + "following", v.me + "followers", v.me + "blocked"} {
+		refs, queries[set] = append(refs, client.Ref{Class: client.ClassTags, Key: set}), client.TagQuery{Has: ids}
+	}
+	for _, id := range ids {
+		refs = append(refs, client.Ref{Class: client.ClassPrefs, Key: "account/" + id})
+	}
+	records, err := v.ReadItems(ctx, queries, refs...)
 	for i := 0; i < len(ids) && err == nil; i++ {
 		in := func(set int) bool { return slices.Contains(records[set].Tags, ids[i]) }
 		// A follow and a block may be concurrent in two regions, so blocks are applied on reading, not on writing.
 		p := person{Followed: in(0), Follower: in(1) && !in(2), Blocked: in(2)}
-		if records[sets+i].Decode(&p) != nil {
+		if records[len(queries)+i].Decode(&p) != nil {
 			continue // the account is being erased
-		}
-		if v.r.URL.Path != "/admin/accounts" {
+		} else if v.r.URL.Path != "/admin/accounts" {
 			p.Email = ""
 		}
 		people = append(people, p)
@@ -80,7 +93,7 @@ func showPeople(ctx context.Context, v *visit) (any, error) {
 
 // showMe returns the visitor's account, cart and last orders.
 func showMe(ctx context.Context, v *visit) (any, error) {
-	r, err := v.Read(ctx, client.Ref{Class: client.ClassPrefs, Key: "account/" + v.me}, v.ownRef(client.ClassPrefs, "cart"))
+	r, err := v.Read(ctx, client.Ref{Class: client.ClassPrefs, Key: "account/" + v.me}, client.Ref{Class: client.ClassPrefs, Key: v.me + "cart"})
 	if err != nil || v.me == "" {
 		return nil, err
 	}

@@ -46,8 +46,8 @@ func (s *shop) routes() http.Handler {
 	mux.HandleFunc("GET /live", s.serveUpdates)
 	for pattern, do := range map[string]action{
 		"POST /signup": signUp, "POST /login": logIn, "POST /logout": requireLogin(logOut), "POST /account": requireLogin(editAccount),
-		"GET /shelf": showShelf, "POST /cart": requireLogin(fillCart), "POST /checkout": requireLogin(checkOut),
-		"GET /me": showMe, "GET /people": showPeople, "POST /follow": requireLogin(followOrBlock), "POST /block": requireLogin(followOrBlock),
+		"GET /me": showMe, "GET /shelf": showShelf, "POST /cart": requireLogin(fillCart), "POST /checkout": requireLogin(checkOut),
+		"GET /people": showPeople, "GET /followers": showFollowers, "POST /follow": requireLogin(followOrBlock), "POST /block": requireLogin(followOrBlock),
 		"GET /admin/report": report, "GET /admin/accounts": showPeople, // a real shop admits only its staff here
 		"POST /erase": requireLogin(erase), "GET /erasure": showErasure, "GET /world": showWorld, "POST /world": setPartition,
 	} {
@@ -77,10 +77,6 @@ type visit struct {
 }
 
 func (v *visit) form(name string) string { return v.r.FormValue(name) }
-
-func (v *visit) ownRef(class client.Class, name string) client.Ref {
-	return client.Ref{Class: class, Key: v.me + name}
-}
 
 func (s *shop) serve(do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {

@@ -1,7 +1,7 @@
 const $ = id => document.getElementById(id)
 const dollars = n => '$' + n.toLocaleString('en')
 const places = {us: 'Americas', eu: 'Europe', ap: 'Asia-Pacific'}
-const after = {people: '', accounts: ''} // the name after which each list begins
+const after = {people: '', followers: '', accounts: ''} // the name or id after which each list begins
 let erasure, live, shown = {}
 
 // h makes an element. Strings among its children stay text, whoever wrote them.
@@ -34,19 +34,18 @@ async function post(path, form) {
   listen()
 }
 
-function page(id, people, render) {
+function page(id, people, render, next = people[9]?.name) {
   const turn = (text, name) => button(text, () => { after[id] = name; refresh() })
-  show(id, [...people.map(render), (after[id] || people.length === 10) &&
-    h('li', {}, after[id] && turn('First', ''), people.length === 10 && turn('More', people[9].name))])
+  show(id, [...people.map(render), (after[id] || next) && h('li', {}, after[id] && turn('First', ''), next && turn('More', next))])
 }
 
 async function showShop() {
-  const [me, shelf, people, accounts] = await Promise.all([get('me'), get('shelf'),
-    get('people', {after: after.people}), get('admin/accounts', {after: after.accounts})])
+  const [me, shelf, people, followers, accounts] = await Promise.all([get('me'), get('shelf'),
+    get('people', {after: after.people}), get('followers', {after: after.followers}), get('admin/accounts', {after: after.accounts})])
   const held = item => me?.cart?.[item] ?? 0, put = (item, more) => () => post('cart', {item, pieces: held(item) + more})
   const toggle = (path, {name}, undo, texts) => me && name !== me.account.name && button(texts[+!!undo], () => post(path, {name, undo}))
   document.body.className = me ? 'in' : 'out'
-  show('me', me ? [h('b', {}, me.account.name), h('small', {}, me.account.email)] : [])
+  show('me', me ? [h('b', {}, me.account.name), h('small', {}, me.account.email), h('small', {}, `Followers: ${followers.size}`)] : [])
   show('shelf', Object.entries(shelf).map(([item, {price, left, here}]) => h('section', {id: item},
     h('figure', {ariaHidden: true}), h('h2', {}, item, h('span', {}, dollars(price))),
     h('small', {}, left ? `${left} left, ${here} in this region` : 'Sold out'),
@@ -57,6 +56,7 @@ async function showShop() {
     row(lines.map(l => `${l.pieces} × ${l.item}`).join(', '), '', dollars(lines.reduce((sum, l) => sum + l.amount, 0)))))
   page('people', people, p => row(p.name + (p.follower ? ' follows you' : ''), p.about,
     toggle('follow', p, p.followed, ['Follow', 'Unfollow']), toggle('block', p, p.blocked, ['Block', 'Unblock'])))
+  page('followers', followers.people, p => row(p.name, p.blocked && 'blocked'), followers.next)
   page('accounts', accounts, p => row(p.name, '', p.email))
 }
 

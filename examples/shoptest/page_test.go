@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
+	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -40,6 +41,9 @@ func TestShop_InChromium(t *testing.T) {
 	ada.open(ap)
 	ada.submit("login", "Welcome back", "name", "bob", "password", "other-secret")
 	ada.shows("#me", "bob@example.com")
+	for begun := time.Now(); time.Since(begun) < 12*time.Second; time.Sleep(time.Second) { // each action extends the login
+		ada.submit("account", "Saved", "about", "Still here")
+	}
 	ada.shows("form[action=login]", "Password") // the login has ended
 }
 
@@ -90,6 +94,8 @@ func orderOnce(ada, bob *browser) {
 func followAndBlock(ada, bob *browser) {
 	bob.press("#people button:first-of-type", "Saved")
 	ada.shows("#people", "bob follows you Follow Block$")
+	ada.shows("#followers", "^bob$")
+	ada.shows("#me", "Followers: 1$")
 	ada.press("#people button:last-of-type", "Saved")
 	ada.shows("#people", "bob Follow Unblock$")
 	ada.press("#people button:last-of-type", "Saved")
@@ -136,8 +142,14 @@ func heal(ada, bob *browser) {
 
 func turnPages(ada, _ *browser) {
 	for n := range 9 {
-		post(ada.t, ap, "/signup", fmt.Sprintf("name=user%d&email=%[1]d@example.com&password=any-secret", n), "")
+		cookies := post(ada.t, ap, "/signup", fmt.Sprintf("name=user%d&email=%[1]d@example.com&password=any-secret", n), "")
+		post(ada.t, ap, "/follow", "name=ada", cookies)
 	}
+	post(ada.t, ap, "/follow", "name=ada", post(ada.t, ap, "/login", "name=ada&password=first-secret", ""))
+	ada.shows("#me", "Followers: 11$")
+	ada.shows("#followers", `^(\w+ ){10}More$`)
+	ada.evaluate(`document.querySelector('#followers button').click(); ''`)
+	ada.shows("#followers", `^\w+ First$`)
 	ada.shows("#accounts", "^ada .* user7 7@example.com More$")
 	ada.evaluate(`document.querySelector('#accounts button').click(); ''`)
 	ada.shows("#accounts", "^user8 8@example.com First$")
