@@ -30,7 +30,7 @@ func TestConflicts_AreNumberedInAVerifiedLog(t *testing.T) {
 		}
 		return ""
 	})
-	conflicts, err := second.store.Conflicts(t.Context(), 1<<62, 9)
+	conflicts, _, err := second.store.Conflicts(t.Context(), region.ConflictFilter{}, 1<<62, 9)
 	if want := region.FirstConflictNumber(second.tracker.Local().Origin.Epoch); err != nil || len(conflicts) != 1 || want == 1 || conflicts[0].ID.Number != want {
 		t.Errorf("got %+v, %v; want one with the number %d, of a later epoch", conflicts, err, want)
 	}

@@ -56,7 +56,7 @@ func TestPins_OthersCannotChangeARecord(t *testing.T) {
 	if tags, err := r.store.Tags(t.Context(), "a"); len(tags) != 1 {
 		t.Errorf("tags %v, %v", tags, err)
 	}
-	if fields, _, err := r.store.Prefs(t.Context(), "a"); len(fields) != 1 {
+	if fields, _, _, err := r.store.Prefs(t.Context(), "a"); len(fields) != 1 {
 		t.Errorf("prefs %v, %v", fields, err)
 	}
 	r.wantBalanced(t)
@@ -99,7 +99,7 @@ func TestPins_ALostWriteIsOnlyCounted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	conflicts, err := r.store.Conflicts(t.Context(), 1<<62, 10)
+	conflicts, _, err := r.store.Conflicts(t.Context(), region.ConflictFilter{}, 1<<62, 10)
 	if err != nil || len(conflicts) != 1 || conflicts[0].Key != "b" {
 		t.Errorf("%+v, %v", conflicts, err)
 	}
