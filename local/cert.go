@@ -47,7 +47,7 @@ func certCommand() *cli.Command {
 			},
 			{
 				Name: "issue", Usage: "make a client certificate for a person or an application", ArgsUsage: "ROLE NAME",
-				Description: "ROLE is reader, writer or operator. The file has the key too, and is used in place of a token.",
+				Description: "ROLE is reader, writer, eraser or operator. The file has the key too, and is used in place of a token.",
 				Flags:       []cli.Flag{validityDaysFlag()},
 				Action:      actionWithCertDirectory(issueCert),
 			},

@@ -23,7 +23,8 @@ func eraseCommand() *cli.Command {
 		Name: "erase", Usage: "erase a person's records in all regions, with their handles, conflicts and log entries", ArgsUsage: "PREFIX/... KEY...",
 		Description: "An argument that ends with / is a prefix, and selects all records under it. An erasure cannot be undone.\n" +
 			"It continues after this command exits. Records are gone within seconds if all regions are reachable; it is\n" +
-			"done when logs and idempotency keys from before are gone too, which may take a day.\n\n" +
+			"done when logs and idempotency keys from before are gone too, which may take a day.\n" +
+			"In a world with TLS it needs the role eraser or operator.\n\n" +
 			"  pangea erase person/42/ --dry-run\n" +
 			"  pangea erase person/42/ cart:42 --wait\n" +
 			"  pangea erase --id ID              show the progress of an erasure\n" +

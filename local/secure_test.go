@@ -91,6 +91,10 @@ func TestCert_KeepsADirectory(t *testing.T) {
 		t.Fatal(err, read(t, root, "topology.yaml"))
 	}
 	has("cert", "this machine: certs/region-us.pem certs/router-us.pem")
+	if err := os.Remove(filepath.Join(root, ".pangea", "tokens", "eraser")); err != nil { // as in a directory of an older build
+		t.Fatal(err)
+	}
+	has("cert", "tokens/eraser")
 	has("cert", "Nothing is missing")
 	has("cert renew --host shop.example router-us", "The previous one")
 	has("cert renew --days 7 router-us", "router-us is valid")

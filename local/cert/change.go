@@ -60,7 +60,7 @@ var (
 func (d Directory) Issue(role, name string, validity time.Duration) (Certificate, error) {
 	h := trust.Identity{Kind: trust.IdentityKind(role), Name: name}
 	if h.IsServer() || h.Role() == trust.RoleNone {
-		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
+		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer, eraser or operator", role)
 	}
 	if !personNamePattern.MatchString(name) {
 		return Certificate{}, fmt.Errorf("name %q: want up to 64 characters of A-Z a-z 0-9 _ . @ -", name)

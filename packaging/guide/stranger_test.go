@@ -88,7 +88,7 @@ func unknown(method, path string) int {
 // reader is the same for a reader's token. The pages that have nothing to write are left out.
 func reader(method, path string) int {
 	switch path {
-	case "/log/eu", "/snapshot", "/reserve", "/settle", "/give":
+	case "/log/eu", "/snapshot", "/claim", "/reserve", "/settle", "/give":
 		return 403
 	case "/read", "/changes", "/ticket", "/healthz", "/readyz", "/status", "/digest", "/ledger", "/metrics", "/openapi.json":
 		return 0

@@ -101,7 +101,7 @@ func (w *world) runs(t *testing.T) {
 }
 
 func (w *world) rotateTokens(t *testing.T) {
-	blocks, roles := w.section(t, "Tokens"), []string{"reader", "writer", "operator"}
+	blocks, roles := w.section(t, "Tokens"), []string{"reader", "writer", "eraser", "operator"}
 	var former []caller
 	for _, role := range roles {
 		former = append(former, w.as(t, role))

@@ -40,7 +40,9 @@ type accessPolicy struct {
 func readPolicyFiles(dir string, withTokens bool, previous map[string]string) (files map[string]string, errs error) {
 	names := []string{AuthorityFile(dir), RevocationListFile(dir)}
 	if withTokens {
-		names = append(names, TokenFile(dir, RoleReader), TokenFile(dir, RoleWriter), TokenFile(dir, RoleOperator))
+		for _, role := range UserRoles() {
+			names = append(names, TokenFile(dir, role))
+		}
 	}
 	files = map[string]string{}
 	for _, name := range names {
@@ -63,7 +65,7 @@ func parsePolicy(dir string, files map[string]string, previous *accessPolicy) *a
 	if a.parseErr = parseEachLine(files, RevocationListFile(dir), a.addRevocation); a.parseErr != nil {
 		maps.Copy(a.revokedCertIDs, previous.revokedCertIDs)
 	}
-	for _, role := range []Role{RoleOperator, RoleWriter, RoleReader} { // A token that is in two files gets the lower role.
+	for _, role := range slices.Backward(UserRoles()) { // A token that is in two files gets the lower role.
 		a.parseErr = errors.Join(a.parseErr, parseEachLine(files, TokenFile(dir, role), func(token string) error {
 			if !isWellFormedToken(token) {
 				return fmt.Errorf("want a token of at least %d characters of ASCII without spaces, or a comment after #", minTokenLength)

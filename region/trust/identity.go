@@ -15,16 +15,17 @@ const (
 	RoleNone Role = iota
 	RoleReader
 	RoleWriter
+	RoleEraser
 	RoleOperator
 	RolePeer // pseudo-role for routes that only other regions may use
 )
 
 // UserRoles returns the roles that users can have, least privileged first.
-func UserRoles() []Role { return []Role{RoleReader, RoleWriter, RoleOperator} }
+func UserRoles() []Role { return []Role{RoleReader, RoleWriter, RoleEraser, RoleOperator} }
 
 // String returns the role's name as used in file names and responses.
 func (r Role) String() string {
-	return [...]string{"nobody", "reader", "writer", "operator", "region"}[r]
+	return [...]string{"nobody", "reader", "writer", "eraser", "operator", "region"}[r]
 }
 
 // IdentityKind is the type of an Identity: a kind of server, or the name of a user's Role.

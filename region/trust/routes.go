@@ -27,7 +27,7 @@ func accessRules() []accessRule {
 		{"changes", RoleReader, RoleReader, false},
 		{"ticket", RoleReader, RoleReader, false},
 		{"conflicts", RoleReader, RoleOperator, false},
-		{"erasures", RoleOperator, RoleOperator, false},
+		{"erasures", RoleEraser, RoleEraser, false},
 
 		{"release", RoleOperator, RoleOperator, false},
 		{"freeze", RoleOperator, RoleOperator, false},
@@ -42,13 +42,14 @@ func accessRules() []accessRule {
 
 		{"log", RoleOperator, RoleOperator, true},
 		{"snapshot", RoleOperator, RoleOperator, true},
+		{"claim", RolePeer, RolePeer, true},
 		{"reserve", RolePeer, RolePeer, true},
 		{"settle", RolePeer, RolePeer, true},
 
 		{"give", RolePeer, RolePeer, true},
 		{"console/note", RoleReader, RoleWriter, false},
 		{"console/record", RoleReader, RoleWriter, false},
-		{"console/erasures", RoleOperator, RoleOperator, false},
+		{"console/erasures", RoleEraser, RoleEraser, false},
 		{"console", RoleReader, RoleOperator, false},
 		{"router", RoleReader, RoleOperator, false},
 	}

@@ -41,7 +41,8 @@ func TestNeeds_IsWhatTheManualSays(t *testing.T) {
 		"reader operator false":  "conflicts/us-1/restore world console console/faults console/load console/restore/us-1 router/drain/us",
 		"nobody reader true":     "healthz readyz",
 		"operator operator true": "log/us snapshot",
-		"region region true":     "reserve settle",
+		"region region true":     "claim reserve settle",
+		"eraser eraser false":    "erasures erasures/preview erasures/1 console/erasures",
 	} {
 		for path := range strings.FieldsSeq(paths) {
 			read, peers, _ := trust.RequiredRole("GET", "/"+path)

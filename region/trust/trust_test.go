@@ -185,3 +185,20 @@ func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
 	}
 	r.visit(config)
 }
+
+func TestAdmit_AnEraserWritesAndErasesOnly(t *testing.T) {
+	r := newRig(t)
+	c, token := r.visit(trusttest.AnonymousClientTLS(t, r.world)), "Bearer "+trusttest.Token(t, r.world, trust.RoleEraser)
+	for path, want := range map[string]bool{"/batch": true, "/erasures": true, "/freeze": false, "/snapshot": false, "/router/drain/us": false, "/claim": false} {
+		if _, refusal := r.us.Authorize(trust.Request{Conn: c, Method: "POST", Path: path, Authorization: []byte(token)}); (refusal == nil) != want {
+			t.Errorf("%s: refusal %v, want admitted: %t", path, refusal, want)
+		}
+	}
+	if got := (trust.Identity{Kind: "eraser", Name: "shop"}).Role(); got != trust.RoleEraser {
+		t.Errorf("an eraser's certificate has the role %s", got)
+	}
+	r.must(os.Remove(trust.TokenFile(r.world.TrustPath, trust.RoleEraser))) // as in a directory of an older build
+	if r.must(settle(r.us)); r.status(c, token) != 401 || len(r.us.Problems()) > 0 {
+		t.Errorf("without the file: status %d, problems %v", r.status(c, token), r.us.Problems())
+	}
+}
