@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -29,9 +30,12 @@ func (h *Handles) CallRegion(ctx context.Context, to, path string, wait time.Dur
 }
 
 // Send sends the request r to the named region. Every error wraps ErrOwnerUnavailable, even if the request may have
-// arrived, so the request must be safe to repeat.
+// arrived, so the request must be safe to repeat. The exception is POST /claim, whose errors are those of Forward.
 func (h *Handles) Send(ctx context.Context, r ForwardedRequest, to string) (OwnerResponse, error) {
-	reply, _, err := h.sendViaAnyHop(ctx, r, h.nextHops(r, to), to)
+	reply, outcome, err := h.sendViaAnyHop(ctx, r, h.nextHops(r, to), to)
+	if err != nil && strings.HasPrefix(r.URI, claimPath) {
+		return OwnerResponse{}, forwardError(to, outcome, r.Method, err)
+	}
 	if err != nil {
 		return OwnerResponse{}, fmt.Errorf("%w: ask %s: %w", ErrOwnerUnavailable, to, err)
 	}

@@ -11,6 +11,8 @@
 //
 // Spellings of a name that differ only in how accents are encoded, or in invisible characters, are one handle (spelling.go).
 //
+// The lines of a plain batch are independent (each.go). Those for one owner travel in one POST /claim (claim.go).
+//
 // An atomic batch with handles is a two-phase commit, coordinated by the region that received it:
 //
 //   - The coordinator has all handles reserved, and then commits all lines in one entry or aborts (batch.go).

@@ -114,6 +114,7 @@ type Handles struct {
 	client            *http.Client
 	forwardedRequests *prometheus.CounterVec
 	batches           activeBatches
+	claimSlots        chan struct{} // semaphore for maxActiveClaims
 }
 
 // New returns a Handles and registers its metrics. It starts no goroutines.
@@ -123,7 +124,7 @@ func New(cfg Config, parts Dependencies) *Handles {
 	if cfg.Dial == nil {
 		cfg.Dial = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
 	}
-	return &Handles{cfg: cfg, deps: parts, client: newClient(cfg), forwardedRequests: newForwardCounter(cfg)}
+	return &Handles{cfg: cfg, deps: parts, client: newClient(cfg), forwardedRequests: newForwardCounter(cfg), claimSlots: make(chan struct{}, maxActiveClaims)}
 }
 
 // An ownershipPolicy determines which region owns a handle, and what the owner must check before it responds. The
@@ -221,12 +222,13 @@ func (h *Handles) readAsOwner(ctx context.Context, name string) (region.Result, 
 // effect, and a new owner must be electable. Retries stop Config.OwnerTimeout after the request's arrival.
 func (h *Handles) WaitToRetry(ctx context.Context, err error, since time.Time) bool {
 	_, elected := h.policy().(electedOwnerPolicy)
+	return elected && isRetryable(err) && h.deps.Election.CanElect() && time.Since(since) <= h.cfg.OwnerTimeout && poll.Sleep(ctx, retryDelay)
+}
+
+// isRetryable reports whether a request had no effect, and may succeed at a new owner.
+func isRetryable(err error) bool {
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !elected || reserved || !h.deps.Election.CanElect() || time.Since(since) > h.cfg.OwnerTimeout ||
-		!errors.Is(err, ErrOwnerUnavailable) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
-		return false
-	}
-	return poll.Sleep(ctx, retryDelay)
+	return !reserved && (errors.Is(err, ErrOwnerUnavailable) || errors.Is(err, ErrNotOwner) || errors.Is(err, region.ErrUnavailable))
 }
 
 const retryDelay = 50 * time.Millisecond

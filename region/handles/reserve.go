@@ -26,6 +26,13 @@ type ReserveIntent struct {
 	Release  bool   `json:"release,omitempty"`
 }
 
+func (i ReserveIntent) write() region.Write {
+	if i.Release {
+		return region.Write{Op: region.ReleaseHandle, Key: i.Name, Value: i.Claimant}
+	}
+	return region.Write{Op: region.ClaimHandle, Key: i.Name, Value: i.Claimant}
+}
+
 // ReserveResponse is the response to POST /reserve. It has one ReserveResult for each requested handle, in the same
 // order.
 type ReserveResponse struct {
@@ -135,10 +142,8 @@ func (h *Handles) reserve(ctx context.Context, id region.BatchID, intent Reserve
 	if row, err := h.StoredSpelling(ctx, intent.Name); err != nil || row != intent.Name || unknown != nil {
 		return ReserveResult{Outcome: Unavailable}
 	}
-	w := region.Write{Op: region.ClaimHandle, Key: intent.Name, Value: intent.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
-	if intent.Release {
-		w.Op = region.ReleaseHandle
-	}
+	w := intent.write()
+	w.Handle.ReserveFor = id
 	result, err := h.ClaimOrRelease(ctx, w, AckOptions{Timeout: wait})
 	other, blocked := errors.AsType[*region.Reservation](err)
 	switch {
