@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"crdt", "internal/format"},
 	{
 		"internal/build", "internal/bulk", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
-		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
+		"internal/recordpath", "internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
 	},
 	{"region", "internal/probe"},
 	{"shipper", "applier", "router", "gen", "chaos", "dashboards", "client", "compose", "internal/program"},

@@ -2,10 +2,13 @@ package router
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,7 +22,10 @@ import (
 var errRegionBuildTooOld = errors.New("runs an older build")
 
 func (f *proxyRequest) olderBuildRefusal(region string) refusal {
-	_, unknown := f.requiredFormat()
+	unknown := map[format.Version]string{
+		format.Deletion: "deletions, X-Expires or If-Match", format.Atomic: "atomic batches", format.Erasure: "erasures", format.Stock: "stock",
+		format.Conditional: "conditional writes, durations, /expire, pages of sets, filters of conflicts, unescaped slashes in keys or handles in plain batches",
+	}[f.missingFormat]
 	if f.isChangeFeed {
 		unknown = "feed of changes"
 	}
@@ -27,67 +33,144 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 		", and no other region can take the request. Repeat it when that region is upgraded."}
 }
 
-// requiredFormat returns the data format version that a region must support to serve this request. It also describes
-// that version's features, for error messages.
-func (f *proxyRequest) requiredFormat() (version format.Version, features string) {
-	switch {
-	case request.IsErasurePath(f.path):
-		return format.Erasure, "erasures"
-	case f.path == "/stock", strings.HasPrefix(f.path, "/stock/"), strings.HasPrefix(f.path, "/release/"):
-		return format.Stock, "stock"
-	case f.atomic != nonAtomicBatch:
-		return format.Atomic, "atomic batches"
-	}
-	return format.Deletion, "deletions, X-Expires or If-Match"
-}
-
 // checkFormatSupported returns errRegionBuildTooOld if the region is too old for the request. It asks the region once per
 // connection, because a downgrade restarts the region and closes its connections. Behind a proxy that keeps connections
 // open, the health checks detect the downgrade instead.
 func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
-	needs, _ := f.requiredFormat()
-	if f.readOnly && needs < format.Erasure || min(c.formatVersion, format.Version(u.formatVersion.Load())) >= needs {
+	known := min(c.formatVersion, format.Version(u.formatVersion.Load()))
+	if known >= format.Newest {
 		return nil
 	}
-	byHead := needs > format.Deletion || f.needsDeleteOrExpirySupport()
-	if !byHead && !f.batchMayNeedDeleteOrExpirySupport() {
+	needs, checksLines := max(f.formatOfURL(), f.formatOfHeaders()), f.mayHaveNewerLines()
+	if needs <= known && !checksLines {
 		return nil
 	}
 	if err := u.queryFormatVersion(c, f.deadline); err != nil {
 		return err
 	}
-	if c.formatVersion < needs && (byHead || f.anyBodyLineMatches(lineNeedsDeleteOrExpirySupport)) {
+	lineIsTooNew := func(text []byte) bool {
+		needs = f.formatOfLine(parseLineOptions(text))
+		return needs > c.formatVersion
+	}
+	if needs > c.formatVersion || checksLines && c.formatVersion < format.Newest && f.anyBodyLineMatches(lineIsTooNew) {
+		f.missingFormat = cmp.Or(needs, format.Newest) // a body that cannot be decompressed may need any format
 		return errRegionBuildTooOld
 	}
 	return nil
 }
 
-// needsDeleteOrExpirySupport reports whether the request deletes a record or has X-Expires or If-Match. Regions older
-// than format.Deletion do not support these.
-func (f *proxyRequest) needsDeleteOrExpirySupport() bool {
-	head := &f.req.Request.Header
-	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
-		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
+// formatOfURL returns the format that a region needs for the method, path and query, or 0 if any will do.
+func (f *proxyRequest) formatOfURL() format.Version {
+	switch path := f.parsedPath(); {
+	case path.HasSlash(), path.Verb == "expire",
+		f.path == "/tags" && f.hasParameter("tags"),
+		f.path == "/conflicts" && f.hasParameter("class", "key", "prefix"),
+		path.Root == "tags" && path.Parts == 2 && f.hasParameter("limit", "after", "order", "has"):
+		return format.Conditional
+	case path.Root == "stock", path.Root == "release":
+		return format.Stock
+	case request.IsErasurePath(f.path):
+		return format.Erasure
+	case f.atomic != nonAtomicBatch:
+		return format.Atomic
+	case f.req.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path):
+		return format.Deletion
+	}
+	return 0
 }
 
-// batchMayNeedDeleteOrExpirySupport reports whether a batch might contain a deletion, an expiry or an if_match condition. It
-// is a cheap substring search with false positives, which avoids parsing most batches.
-func (f *proxyRequest) batchMayNeedDeleteOrExpirySupport() bool {
-	if f.path != "/batch" {
+func (f *proxyRequest) hasParameter(names ...string) bool {
+	query, err := url.ParseQuery(f.rawQuery())
+	return err != nil || slices.ContainsFunc(names, query.Has)
+}
+
+// formatOfHeaders returns the format that a region needs for the headers. A read needs none: an older build ignores its
+// If-None-Match, and the whole response is correct too.
+func (f *proxyRequest) formatOfHeaders() format.Version {
+	if f.readOnly {
+		return 0
+	}
+	if len(f.req.Request.Header.Peek("If-Unmodified-Since")) > 0 { // an older build would write, instead of refusing
+		return format.Conditional
+	}
+	return f.headerOptions().format()
+}
+
+func (f *proxyRequest) formatOfLine(l lineOptions) format.Version {
+	switch {
+	case l.Limit != nil, l.After != nil, l.Order != nil, l.Has != nil, strings.HasSuffix(l.Op, ".expire"),
+		strings.HasPrefix(l.Op, "handle.") && f.atomic == nonAtomicBatch:
+		return format.Conditional
+	case strings.HasSuffix(l.Op, ".delete"):
+		return max(format.Deletion, l.format())
+	}
+	return l.format()
+}
+
+// mayHaveNewerLines reports whether formatOfLine might require a format for a line of the body. It is a cheap substring
+// search with false positives, which avoids parsing most bodies.
+func (f *proxyRequest) mayHaveNewerLines() bool {
+	signs := []string{`\u`, `.delete"`, `xpire`, `_match"`, `handle.`}
+	if f.path == "/read" {
+		signs = []string{`\u`, `limit"`, `after"`, `order"`, `has"`}
+	} else if f.path != "/batch" {
 		return false
 	}
-	has := func(text string) bool { return bytes.Contains(f.body, []byte(text)) }
-	return len(f.req.Request.Header.ContentEncoding()) > 0 || has(`.delete"`) || has(`xpires"`) || has(`_match"`) || has(`\u`)
+	return len(f.req.Request.Header.ContentEncoding()) > 0 ||
+		slices.ContainsFunc(signs, func(sign string) bool { return bytes.Contains(f.body, []byte(sign)) })
 }
 
-// lineNeedsDeleteOrExpirySupport reports whether one write of a batch is a deletion, or has an expiry or an if_match
-// condition. It returns false for invalid JSON, which every build refuses.
-func lineNeedsDeleteOrExpirySupport(text []byte) bool {
-	var members map[string]json.RawMessage
-	var op string
-	_ = json.Unmarshal(text, &members)
-	_ = json.Unmarshal(members["op"], &op)
-	return strings.HasSuffix(op, ".delete") || members["expires"] != nil || members["if_match"] != nil
+// writeOptions holds the conditions and the expiry of a write, from its headers or its line. Absent ones are nil.
+type writeOptions struct {
+	IfMatch     *string `json:"if_match"`
+	IfNoneMatch *string `json:"if_none_match"`
+	Expires     *string
+}
+
+// lineOptions holds the members of a line of /batch or /read that not every build understands.
+type lineOptions struct {
+	writeOptions
+	Op                       string
+	Limit, After, Order, Has json.RawMessage
+}
+
+func parseLineOptions(text []byte) (l lineOptions) {
+	_ = json.Unmarshal(text, &l) // every build refuses a malformed line
+	return l
+}
+
+func (f *proxyRequest) headerOptions() writeOptions {
+	header := func(name string) *string {
+		if values := f.req.Request.Header.PeekAll(name); len(values) > 0 {
+			return new(string(bytes.Join(values, []byte(","))))
+		}
+		return nil
+	}
+	return writeOptions{header("If-Match"), header("If-None-Match"), header("X-Expires")}
+}
+
+// isConditional reports whether the write requires that its record is absent or unchanged.
+func (o writeOptions) isConditional() bool {
+	return o.IfNoneMatch != nil || o.IfMatch != nil && *o.IfMatch != "*"
+}
+
+func (o writeOptions) format() format.Version {
+	switch {
+	case o.isConditional(), o.Expires != nil && !isExpiryOfOlderBuilds(*o.Expires):
+		return format.Conditional
+	case o.IfMatch != nil, o.Expires != nil:
+		return format.Deletion
+	}
+	return 0
+}
+
+// isExpiryOfOlderBuilds reports whether every build that has expiry accepts this form of it.
+func isExpiryOfOlderBuilds(value string) bool {
+	_, err := time.Parse(time.RFC3339, strings.Replace(strings.ToUpper(value), " ", "T", 1))
+	if err != nil {
+		_, err = time.Parse(http.TimeFormat, value)
+	}
+	return err == nil || strings.EqualFold(value, "never")
 }
 
 // queryFormatVersion asks the region for its data format version with GET /healthz, and stores the version in the connection.

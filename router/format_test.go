@@ -158,7 +158,7 @@ func TestFormat_OnlyWhatWasNotSentIsRepeated(t *testing.T) {
 func TestFormat_OfARouterIsItsOwn(t *testing.T) {
 	s := newStage(t)
 	s.goBack("us", "eu", "ap")
-	if got := s.do("GET", "/healthz", "").header.Get("X-Format"); got != "6" {
+	if got := s.do("GET", "/healthz", "").header.Get("X-Format"); got != "8" {
 		t.Errorf("X-Format is %q", got)
 	}
 }

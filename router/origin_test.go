@@ -23,7 +23,7 @@ func (r reply) sharing() []string {
 	return slices.Concat(r.header["Access-Control-Allow-Origin"], vary, r.header["Access-Control-Expose-Headers"])
 }
 
-var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
+var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To, ETag, X-Changed"}
 
 // shares has a region respond as those do that have the same topology.yaml.
 func (s *stage) shares(region string, status int) {

@@ -21,7 +21,7 @@ import (
 func (r *Router) newLocalHandlers(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
-			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest data format whose requests this router can recognize
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Conditional))) // the newest data format whose requests this router can recognize
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adaptHandler(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
@@ -41,7 +41,7 @@ func (r *Router) serveLocalRoute(req *fasthttp.RequestCtx, path string) {
 	}
 	refuse(req, refusal{
 		404, "no-route",
-		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /reserve, /settle and /give are for regions, from each other. Send /freeze to the region itself, as pangea stock freeze does.",
+		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /claim, /reserve, /settle and /give are for regions, from each other. Send /freeze to the region itself, as pangea stock freeze does.",
 	})
 }
 
@@ -62,7 +62,7 @@ func validateLocalRouteRequest(req *fasthttp.RequestCtx) bool {
 // /give withhold a unique name or stock from other clients. /freeze is meant for one specific region, not the nearest.
 func isRegionOnlyPath(path string) bool {
 	switch path {
-	case "/snapshot", "/reserve", "/settle", "/give", request.FreezeStockPath:
+	case "/snapshot", "/claim", "/reserve", "/settle", "/give", request.FreezeStockPath:
 		return true
 	}
 	return strings.HasPrefix(path, "/log/")

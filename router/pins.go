@@ -7,11 +7,11 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
@@ -19,36 +19,34 @@ import (
 )
 
 // findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
-// the region's name, or "" for both. It returns an error if the key cannot be unescaped.
-func findPinnedPrefix(pins data.Pins, path string) (prefix, homeRegion string, err error) {
-	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
+// the region's name, or "" for both. It returns an error if the key is malformed.
+func findPinnedPrefix(pins data.Pins, path recordpath.Path) (prefix, homeRegion string, err error) {
+	if path.Root == data.Handle.String() || path.Root == "conflicts" || path.Root == "erasures" && uuid.Validate(path.EscapedKey) == nil {
 		return "", "", nil // these routes have no key that could be pinned to a region
 	}
-	escaped, _, _ := strings.Cut(rest, "/")
-	key, err := url.PathUnescape(escaped)
+	key, err := path.Key()
 	prefix, homeRegion = pins.Find(key)
 	return prefix, homeRegion, err
 }
 
-// routesByPathTemplate returns the route patterns of the OpenAPI description. Each is indexed by its path with "{}" in
-// place of the record key, such as "/counter/{}/incr".
-func routesByPathTemplate() map[string]string {
+// patternsByRoute returns the route patterns of the OpenAPI description, such as "/counter/{key}/incr".
+func patternsByRoute() map[recordpath.Route]string {
 	var description struct{ Paths map[string]json.RawMessage }
 	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
-	known := map[string]string{}
+	known := map[recordpath.Route]string{}
 	for path := range description.Paths {
-		known[pathTemplate(path)] = path
+		known[recordpath.Parse(http.MethodPost, path).Route] = path
 	}
 	return known
 }
 
-func pathTemplate(path string) string {
-	parts := strings.Split(path, "/")
-	if len(parts) > 2 && path != request.ErasurePreviewPath {
-		parts[2] = "{}"
-	}
-	return strings.Join(parts, "/")
+func (f *proxyRequest) parsedPath() recordpath.Path {
+	return recordpath.Parse(string(f.req.Method()), f.path)
+}
+
+func (f *proxyRequest) rawQuery() string {
+	_, query, _ := bytes.Cut(f.req.Request.Header.RequestURI(), []byte("?"))
+	return string(query)
 }
 
 // checkPathKeyResidency refuses the request, and returns false, if the key in the path is pinned to another region. If
@@ -57,10 +55,11 @@ func (f *proxyRequest) checkPathKeyResidency() bool {
 	if len(f.Pins()) == 0 {
 		return true
 	}
-	prefix, home, err := findPinnedPrefix(f.Pins(), f.path)
+	path := f.parsedPath()
+	prefix, home, err := findPinnedPrefix(f.Pins(), path)
 	switch home {
 	case "":
-		if err != nil || f.routePatterns[pathTemplate(f.path)] == "" {
+		if err != nil || f.routePatterns[path.Route] == "" {
 			f.restrictToOwnRegion()
 		}
 		return true
@@ -98,7 +97,7 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 		return f.anyBodyLineMatches(func(text []byte) bool {
 			key, ok := api.BatchLineKey(text)
 			prefix, _ := f.Pins().Find(key)
-			return !ok || prefix != "" && (f.atomic != atomicBatch || parseClaimOrReleaseOp(text) == "")
+			return !ok || prefix != "" && parseClaimOrReleaseOp(text) == ""
 		})
 	case f.path == "/read":
 		return f.anyBodyLineMatches(func(text []byte) bool {
@@ -119,19 +118,24 @@ func (f *proxyRequest) erasesPinnedKeys() bool {
 	})
 }
 
-// wouldViolateResidency reports whether sending this listing or change feed request to the given region would carry
+// wouldViolateResidency reports whether sending this request for a list, the feed or conflicts to the given region would carry
 // region-pinned keys across a region boundary.
 func (f *proxyRequest) wouldViolateResidency(region string) bool {
-	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinnedKeys(region) || f.watchesPinnedKeys(region))
+	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinnedKeys(region) || f.filtersByPinnedKeys(region))
 }
 
-// watchesPinnedKeys reports whether a change feed request names a pinned key prefix, or covers keys pinned to region.
-func (f *proxyRequest) watchesPinnedKeys(region string) bool {
-	if f.path != request.ChangesPath {
-		return false
+// filtersByPinnedKeys reports whether a filter of the feed or of conflicts names a pinned key, or covers keys pinned to region.
+func (f *proxyRequest) filtersByPinnedKeys(region string) bool {
+	var prefixes []string
+	var err error
+	switch f.path {
+	case request.ChangesPath:
+		prefixes, _, err = api.ParseChangesQuery(f.rawQuery())
+	case "/conflicts":
+		var query url.Values
+		query, err = url.ParseQuery(f.rawQuery())
+		prefixes = slices.Concat(query["key"], query["prefix"])
 	}
-	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
-	prefixes, _, err := api.ParseChangesQuery(query)
 	return err != nil || slices.ContainsFunc(prefixes, func(prefix string) bool {
 		return f.Pins().IsPinned(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.Pins().Overlapping(prefix))), region)
 	})
@@ -141,8 +145,7 @@ func (f *proxyRequest) watchesPinnedKeys(region string) bool {
 func (f *proxyRequest) listsPinnedKeys(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {
-			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
-			r, err := api.ParseListQuery(class, query)
+			r, err := api.ParseListQuery(class, f.rawQuery())
 			homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
 			return err != nil || f.Pins().IsPinned(class, r.Prefix) || f.Pins().IsPinned(class, r.After) || slices.Contains(homes, region)
 		}

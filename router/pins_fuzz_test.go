@@ -29,11 +29,15 @@ func FuzzPinned(f *testing.F) {
 	f.Add("POST /batch?atomic=1", `{"op":"profile.put","key":"eu:","value":"handle."}`, false)
 	f.Add("POST /stock/eu%3Aa/take", "", false)
 	f.Add("POST /release/eu:a", `{"by":0}`, false)
+	f.Add("GET /prefs/u/eu/a", "", false)
+	f.Add("POST /prefs/u/eu%2Fa/expire", "", false)
+	f.Add("DELETE /counter/u%2Feu/expire", "", false)
+	f.Add("POST /batch", `{"op":"handle.put","key":"eu:a","claimant":"u"}`, false)
 	world := &topology.Topology{
-		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu"},
+		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu", "u/eu/": "eu"},
 		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}},
 	}
-	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routePatterns: routesByPathTemplate()}
+	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routePatterns: patternsByRoute()}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {
 		var req fasthttp.RequestCtx
 		req.Init2(nil, nil, false)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/trace"
@@ -22,16 +23,17 @@ type proxyRequest struct {
 	body                []byte
 	readOnly            bool
 	atomic              atomicity
-	commitsAtMostOnce   bool          // the write commits at most once, even if it is sent to several regions
-	deadline            time.Time     // the time by which the response must begin
-	responseIdleTimeout time.Duration // the longest pause allowed while the region sends the body; a large batch pauses for each commit
-	clientRequestedWait time.Duration // the duration from the client's Prefer: wait header
-	preferredRegion     string        // the region to try next, if it is ready
-	triedRegions        []int         // the indexes of the regions that were tried or are excluded
-	errorResponseCount  int           // the number of ready regions that responded with an error
-	upstreamOverloaded  bool          // a region was skipped because too many requests to it are in flight
-	servingRegionIndex  int           // the index of the region that responded; -1 for the router itself
-	streaming           bool          // the response body is sent after the handler has returned
+	missingFormat       format.Version // the format for whose lack a region was skipped
+	commitsAtMostOnce   bool           // the write commits at most once, even if it is sent to several regions
+	deadline            time.Time      // the time by which the response must begin
+	responseIdleTimeout time.Duration  // the longest pause allowed while the region sends the body; a large batch pauses for each commit
+	clientRequestedWait time.Duration  // the duration from the client's Prefer: wait header
+	preferredRegion     string         // the region to try next, if it is ready
+	triedRegions        []int          // the indexes of the regions that were tried or are excluded
+	errorResponseCount  int            // the number of ready regions that responded with an error
+	upstreamOverloaded  bool           // a region was skipped because too many requests to it are in flight
+	servingRegionIndex  int            // the index of the region that responded; -1 for the router itself
+	streaming           bool           // the response body is sent after the handler has returned
 
 	isChangeFeed    bool   // the request is a GET /changes
 	lastEventID     []byte // the id of the last feed event sent to the client
@@ -124,6 +126,7 @@ func (f *proxyRequest) tryRegions() *response {
 		if ended == outcomeEscrowUnavailable {
 			f.preferredRegion, again = parseProblem(a.bufferedBody).Region, again && !f.clientRestrictsRegion()
 		}
+		again = again && !f.staysWithBusyRegion(a)
 		best = f.selectResponse(best, a)
 		if !again || time.Until(f.deadline) < f.minTimeForRetry(ended) {
 			return best
@@ -135,6 +138,14 @@ func (f *proxyRequest) tryRegions() *response {
 			f.errorResponseCount++
 		}
 	}
+}
+
+// staysWithBusyRegion reports whether a conditional write was refused by a region that may still serve other clients.
+// Each region checks conditions by itself, so a second one could accept the write although the record has changed.
+func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
+	busy := a.outcome == outcomeUnavailable && a.resp.StatusCode() == fasthttp.StatusServiceUnavailable || a.outcome == outcomeNotSent && f.upstreamOverloaded
+	return busy && !f.readOnly && (f.headerOptions().isConditional() ||
+		f.mayHaveNewerLines() && f.anyBodyLineMatches(func(text []byte) bool { return parseLineOptions(text).isConditional() }))
 }
 
 // minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which

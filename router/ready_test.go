@@ -15,7 +15,7 @@ func TestReady_RespondsWhileClientsAreTurnedAway(t *testing.T) {
 	s.problem(s.do("GET", "/counter/a", ""), 503, "busy")
 	for _, method := range []string{"GET", "HEAD"} {
 		got := s.do(method, "/readyz", "")
-		if s.servedBy(got, "us"); got.header.Get("X-Format") != "6" {
+		if s.servedBy(got, "us"); got.header.Get("X-Format") != "8" {
 			t.Errorf("%s lacks the format of us: %v", method, got.header)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
@@ -30,7 +31,7 @@ type Router struct {
 	metrics        *metrics
 	localHandlers  map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
 	allowedOrigins httpserver.AllowedOrigins
-	routePatterns  map[string]string // the route patterns of the regions' API, by path with "{}" in place of the key
+	routePatterns  map[recordpath.Route]string // the route patterns of the regions' API
 	tracer         *trace.Tracer
 	console        fasthttp.RequestHandler
 	responsePool   sync.Pool // holds *response values
@@ -58,7 +59,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	r.metrics = newMetrics(labelled, r.table.regions)
 	r.table.metrics = r.metrics
 	r.table.registerGauges(promauto.With(labelled))
-	r.routePatterns, r.tracer = routesByPathTemplate(), trace.New(cfg.Log.With("router", cfg.Region))
+	r.routePatterns, r.tracer = patternsByRoute(), trace.New(cfg.Log.With("router", cfg.Region))
 	r.localHandlers, r.console = r.newLocalHandlers(reg), r.adaptHandler(cfg.Console)
 	r.responsePool.New = func() any { return &response{buffer: make([]byte, 32<<10), pool: &r.responsePool} }
 	for i := range r.table.regions {

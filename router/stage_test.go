@@ -51,7 +51,7 @@ func (a *actor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.mu.Lock()
 	ready, silent, cut, late, handler := a.ready, a.silent, a.cut, a.late, a.handler
 	if !a.older && (r.URL.Path == "/readyz" || r.URL.Path == "/healthz") {
-		w.Header().Set("X-Format", cmp.Or(a.format, "6"))
+		w.Header().Set("X-Format", cmp.Or(a.format, "8"))
 	}
 	a.mu.Unlock()
 	_, _ = io.Copy(io.Discard, r.Body)
