@@ -3,6 +3,8 @@ package rowcache
 import (
 	"slices"
 	"strings"
+
+	"github.com/pangea-db/pangea/region/state"
 )
 
 // MaxRowsPerKey is the maximum number of rows of a cached key. It bounds the cost of inserting a row.
@@ -33,10 +35,7 @@ func copyWith[R any](clone func(R) R, value R) R {
 }
 
 // Row is one tag or field of a key. Name is empty in classes that have a single row per key.
-type Row[R any] struct {
-	Name  string
-	Value R
-}
+type Row[R any] = state.NamedRow[R]
 
 // Rows maps keys to all of their rows, sorted by name.
 type Rows[R any] map[string][]Row[R]

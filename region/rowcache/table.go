@@ -108,6 +108,15 @@ func (t *Table[K, R]) MemberNames(key string) (names []string, known bool) {
 	return names, known && !o.tooLarge
 }
 
+// SharedRows returns the cache's own copy of the rows of key, which is valid until the next commit and must not be
+// modified. Only the writer may call it.
+func (t *Table[K, R]) SharedRows(key string) (rows []Row[R], cached, tooLarge bool) {
+	t.cache.mu.Lock()
+	defer t.cache.mu.Unlock()
+	o, known := t.get(key)
+	return o.rows, known && !o.tooLarge, o.tooLarge
+}
+
 // FillMissing completes a transaction's read set with the rows that were read from the database after cache misses. It
 // also caches the records that were loaded completely.
 func (t *Table[K, R]) FillMissing(missing CacheMisses[R], found Rows[R]) {

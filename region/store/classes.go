@@ -77,6 +77,7 @@ type tableLayout struct {
 	// selectRecordContentSQL is a subquery for one record's (name, value) rows. It takes the record's key from the
 	// outer column "wanted". Rows with a null value are ignored.
 	selectRecordContentSQL string
+	hasETag                bool // whether selectRecordContentSQL also returns stamp, origin and ordinal
 	// selectMemberNamesSQL is a subquery for one record's sorted tag or field names. The enclosing query supplies the record's
 	// key in the column "wanted". It is "" for data classes without tags or fields.
 	selectMemberNamesSQL   string

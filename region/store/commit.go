@@ -62,6 +62,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 		}
 		return err
 	}
+	w.store.setSizes.Update(c.Rows, next.CommitCount)
 	w.schemaVersion = version
 	w.store.cache.Update(c.Rows, w.appliedVectorAfter(c, next))
 	w.publishDurableLogHead(next)

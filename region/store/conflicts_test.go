@@ -49,7 +49,7 @@ func TestPrune_KeepsTheNewest(t *testing.T) {
 			t.Errorf("pruned %d, %v; want %d", n, err, want)
 		}
 	}
-	kept, err := s.Conflicts(t.Context(), math.MaxInt64, 5000)
+	kept, _, err := s.Conflicts(t.Context(), region.ConflictFilter{}, math.MaxInt64, 5000)
 	if err != nil || len(kept) != 1000 || kept[0].ID.String() != "us.9-700" || kept[999].ID.String() != "us-1501" {
 		t.Errorf("kept %d conflicts, %v", len(kept), err)
 	}
@@ -67,12 +67,41 @@ func lose(t *testing.T, dsn string, n int) {
 
 func wantConflicts(t *testing.T, s *store.Store, want string) {
 	t.Helper()
-	conflicts, err := s.Conflicts(t.Context(), math.MaxInt64, 100)
+	conflicts, _, err := s.Conflicts(t.Context(), region.ConflictFilter{}, math.MaxInt64, 100)
 	var got []string
 	for _, c := range conflicts {
 		got = append(got, fmt.Sprint(c.ID))
 	}
 	if err != nil || strings.Join(got, " ") != want {
 		t.Errorf("got %v, %v; want %s", got, err, want)
+	}
+}
+
+func TestConflicts_AreFilteredInABoundedScan(t *testing.T) {
+	t.Parallel()
+	dsn := database(t)
+	s, _ := openAt(t, dsn, 0)
+	exec(t, dsn, "drop index conflicts_at; alter table conflicts set unlogged") // This speeds up the insert.
+	lose(t, dsn, 100_002)
+	for _, c := range []struct {
+		filter region.ConflictFilter
+		before int64
+		want   string // the keys, and next
+	}{
+		{region.ConflictFilter{Key: "3"}, math.MaxInt64, "[3] 3"},
+		{region.ConflictFilter{Key: "2"}, math.MaxInt64, "[] 3"},
+		{region.ConflictFilter{Key: "2"}, 3, "[2] 0"},
+		{region.ConflictFilter{Class: region.Profile, Prefix: "9"}, math.MaxInt64, "[99999 99998] 0"},
+		{region.ConflictFilter{Class: region.Prefs}, 100, "[] 0"},
+		{region.ConflictFilter{Prefix: "%"}, 100, "[] 0"},
+	} {
+		found, next, err := s.Conflicts(t.Context(), c.filter, c.before, 2)
+		var keys []string
+		for _, conflict := range found {
+			keys = append(keys, conflict.Key)
+		}
+		if got := fmt.Sprint(keys, next); err != nil || got != c.want {
+			t.Errorf("%+v before %d: got %s, %v; want %s", c.filter, c.before, got, err, c.want)
+		}
 	}
 }

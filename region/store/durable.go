@@ -97,14 +97,20 @@ func (s *Store) waitForNextSession(ctx context.Context, durableBeforeRead *lastD
 
 // withReadTx calls use with a read-only, repeatable-read transaction that sees only durable commits.
 func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
+	return s.withReadTxAt(ctx, func(tx pgx.Tx, _ int64) error { return use(tx) })
+}
+
+// withReadTxAt is like withReadTx, but also passes the number of commits that the transaction sees.
+func (s *Store) withReadTxAt(ctx context.Context, use func(tx pgx.Tx, commitCount int64) error) error {
 	var tx pgx.Tx
+	var commits int64
 	end := func() {
 		if tx != nil {
 			_ = tx.Rollback(context.WithoutCancel(ctx))
 		}
 	}
 	defer end()
-	err := s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+	err := s.readAndWaitDurable(ctx, func() (session uuid.UUID, _ int64, err error) {
 		end()
 		if tx, err = s.pool.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}); err == nil {
 			err = tx.QueryRow(ctx, selectLastCommit).Scan(&session, &commits)
@@ -114,5 +120,5 @@ func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 	if err != nil {
 		return wrapUnavailable("begin a snapshot", err)
 	}
-	return use(tx)
+	return use(tx, commits)
 }

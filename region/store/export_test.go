@@ -7,6 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -48,4 +49,19 @@ func (w *Session) PlanOfPage(ctx context.Context, log crdt.Origin) (plan string,
 	rows, _ := w.conn.Query(ctx, "explain execute page(1, 1000)", pgx.QueryExecModeSimpleProtocol)
 	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	return strings.Join(lines, "\n"), err
+}
+
+// IndexEntriesRead returns the number of index entries of tags that Postgres reads for one query of a set.
+func (s *Store) IndexEntriesRead(ctx context.Context, key string, q region.TagQuery) (n int, err error) {
+	const since = "select pg_stat_get_xact_tuples_returned('tags_pkey'::regclass) - $1"
+	_, err = s.readPage(ctx, true, func(tx pageTx, _ *region.Page) error {
+		if err := tx.QueryRow(ctx, since, 0).Scan(&n); err != nil {
+			return err
+		}
+		if _, _, err := s.readSets(ctx, tx, []*setRead{{q, region.Item{Ref: region.Ref{Key: key}}}}, 1<<20); err != nil {
+			return err
+		}
+		return tx.QueryRow(ctx, since, n).Scan(&n)
+	})
+	return n, err
 }

@@ -26,10 +26,12 @@ func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
 	w.store.classes.queueGCSweepReads(batch, rows)
 	queueReadIdempotency(batch, rows.Idempotency)
 	queueReadErasures(batch, rows.Erasures)
-	if batch.Len() == 0 {
-		return nil
+	if batch.Len() > 0 {
+		if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
+			return wrapUnavailable("read the rows of a group", err)
+		}
 	}
-	return wrapUnavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
+	return w.loadWholePrefs(ctx, rows.WholePrefs)
 }
 
 // recordMemberLister lists the tags and fields of records while a transaction's read set is loaded. It implements

@@ -74,7 +74,7 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 		}
 	}
 	exec(t, dsn, "insert into profile values ('k', 'nobody asks for it', 1, 'eu', 1, 1)")
-	if value, ok, err := s.Profile(t.Context(), "k"); ok || err != nil {
+	if value, _, ok, err := s.Profile(t.Context(), "k"); ok || err != nil {
 		t.Errorf("a reader asked the database for a key that nobody wrote, and has %q, %v", value, err)
 	}
 }
@@ -138,7 +138,7 @@ func TestSession_ClosedLeavesNothingToReaders(t *testing.T) {
 	}
 	read := func(wantValue, wantCount string) {
 		t.Helper()
-		value, _, err := s.Profile(t.Context(), "k")
+		value, _, _, err := s.Profile(t.Context(), "k")
 		count, errCount := s.Counter(t.Context(), "k")
 		if err != nil || errCount != nil || value != wantValue || count != wantCount {
 			t.Errorf("profile %q, %v, counter %q, %v, want %s and %s", value, err, count, errCount, wantValue, wantCount)
@@ -170,7 +170,7 @@ func remembered(t *testing.T, dsn string, s *store.Store, session *store.Session
 
 func wantProfile(t *testing.T, s *store.Store, want string) {
 	t.Helper()
-	if got, _, err := s.Profile(t.Context(), "k"); err != nil || got != want {
+	if got, _, _, err := s.Profile(t.Context(), "k"); err != nil || got != want {
 		t.Errorf("a reader has %q, %v, want %q", got, err, want)
 	}
 }

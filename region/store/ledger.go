@@ -40,19 +40,27 @@ func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err erro
 	return ledger, wrapUnavailable("read the ledger", err)
 }
 
+// maxScannedConflicts is the number of conflicts that one call of Conflicts examines.
+const maxScannedConflicts = 100_000
+
 // Conflicts returns up to limit of this region's writes that lost a conflict, newest first. It returns only conflicts
-// whose ID number is less than before.
-func (s *Store) Conflicts(ctx context.Context, before int64, limit int) (newest []region.Conflict, err error) {
+// that match the filter and whose ID number is less than before. If it gives up before the page is full, next is the
+// value of before with which to continue. Otherwise next is 0.
+func (s *Store) Conflicts(ctx context.Context, filter region.ConflictFilter, before int64, limit int) (newest []region.Conflict, next int64, err error) {
 	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, `
 			select id, at, class, key, coalesce(field, ''), reason,
 			       lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal,
 			       won_value, won_stamp, won_origin, won_seq, won_ordinal
-			  from conflicts where id < $1 order by id desc limit $2`, before, limit)
-		newest, err = pgx.CollectRows(rows, s.scanConflict)
-		return err
+			  from (select * from conflicts where id < $1 order by id desc limit $2) scanned
+			 where $3 in ('', class) and $4 in ('', key) and starts_with(key, $5) order by id desc limit $6`,
+			before, maxScannedConflicts, className(filter.Class), filter.Key, filter.Prefix, limit)
+		if newest, err = pgx.CollectRows(rows, s.scanConflict); err != nil || len(newest) == limit || filter == (region.ConflictFilter{}) {
+			return err
+		}
+		return tx.QueryRow(ctx, "select coalesce((select id + 1 from conflicts where id < $1 order by id desc offset $2 limit 1), 0)", before, maxScannedConflicts).Scan(&next)
 	})
-	return newest, wrapUnavailable("read conflicts", err)
+	return newest, next, wrapUnavailable("read conflicts", err)
 }
 
 func (s *Store) scanConflict(row pgx.CollectableRow) (region.Conflict, error) {

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/rowcache"
 )
 
 // maxConcurrentPageReads limits concurrent multi-record reads, so that pool connections remain free for single-record reads and
@@ -17,13 +21,21 @@ const maxConcurrentPageReads = 3
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
 // r.MaxSkippedRows expired or deleted rows have been skipped.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
-	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) error {
+	return s.readPage(ctx, r.TagLimit != nil, func(tx pageTx, p *region.Page) error {
 		l := s.classes.layoutOf(r.Class)
 		keys, stoppedAt, err := l.listKeys(ctx, tx, r)
 		if err != nil {
 			return err
 		}
-		p.Items, _, err = l.readRecords(ctx, tx, keys[:min(len(keys), r.Limit)], maxBytes)
+		if listed := keys[:min(len(keys), r.Limit)]; r.Class == region.Tags && r.TagLimit != nil {
+			sets := make([]*setRead, len(listed))
+			for i, key := range listed {
+				sets[i] = &setRead{region.TagQuery{Limit: *r.TagLimit}, region.Item{Ref: region.Ref{Class: r.Class, Key: key}}}
+			}
+			p.Items, _, err = s.readSets(ctx, tx, sets, maxBytes)
+		} else {
+			p.Items, _, err = l.readRecords(ctx, tx, listed, maxBytes)
+		}
 		if p.Next = stoppedAt; err == nil && len(p.Items) < len(keys) {
 			p.Next = keys[len(p.Items)-1]
 		}
@@ -33,37 +45,62 @@ func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.
 }
 
 // Read returns the records named by refs, in that order. If they exceed maxBytes, it returns none and sets Page.More.
-func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+// tagQueries selects parts of sets, by their index in refs.
+func (s *Store) Read(ctx context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error) {
 	keys := map[region.Class][]string{}
-	for _, ref := range refs {
-		keys[ref.Class] = append(keys[ref.Class], ref.Key)
+	var sets []*setRead
+	for i, ref := range refs {
+		if q, partial := tagQueries[i]; partial {
+			sets = append(sets, &setRead{q, region.Item{Ref: ref}})
+		} else {
+			keys[ref.Class] = append(keys[ref.Class], ref.Key)
+		}
 	}
-	return s.readPage(ctx, func(tx pgx.Tx, p *region.Page) (err error) {
+	return s.readPage(ctx, len(sets) > 0, func(tx pageTx, p *region.Page) error {
+		parts, maxBytes, err := s.readSets(ctx, tx, sets, maxBytes)
 		found := map[region.Class][]region.Item{}
 		for class := range keys {
-			found[class], maxBytes, err = s.classes.layoutOf(class).readRecords(ctx, tx, keys[class], maxBytes)
-			if p.More = maxBytes < 0; p.More || err != nil {
-				return err
+			if maxBytes >= 0 && err == nil {
+				found[class], maxBytes, err = s.classes.layoutOf(class).readRecords(ctx, tx, keys[class], maxBytes)
 			}
 		}
-		for _, ref := range refs {
-			p.Items, found[ref.Class] = append(p.Items, found[ref.Class][0]), found[ref.Class][1:]
+		if p.More = maxBytes < 0; p.More || err != nil {
+			return err
+		}
+		for i, ref := range refs {
+			if _, partial := tagQueries[i]; partial {
+				p.Items, parts = append(p.Items, parts[0]), parts[1:]
+			} else {
+				p.Items, found[ref.Class] = append(p.Items, found[ref.Class][0]), found[ref.Class][1:]
+			}
 		}
 		return nil
 	})
 }
 
+// pageTx is the transaction of a multi-record read.
+type pageTx struct {
+	pgx.Tx
+	commitCount int64
+	sizes       *rowcache.SizeView // nil unless the read needs the sizes of sets
+}
+
 // readPage calls fill in a repeatable-read transaction, and sets the page's version vector from the same transaction.
-func (s *Store) readPage(ctx context.Context, fill func(pgx.Tx, *region.Page) error) (p region.Page, err error) {
+func (s *Store) readPage(ctx context.Context, needsSizes bool, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
 	select {
 	case s.pageReadSlots <- struct{}{}:
 		defer func() { <-s.pageReadSlots }()
 	case <-ctx.Done():
 		return p, ctx.Err()
 	}
-	err = s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
+	var sizes *rowcache.SizeView
+	if needsSizes {
+		sizes = s.setSizes.OpenView()
+		defer sizes.Close()
+	}
+	err = s.withReadTxAt(ctx, func(tx pgx.Tx, commitCount int64) (err error) {
 		if p.Vector, err = readVector(ctx, tx, "select origin, applied from vector"); err == nil {
-			err = fill(tx, &p)
+			err = fill(pageTx{tx, commitCount, sizes}, &p)
 		}
 		return wrapUnavailable("read records", err)
 	})
@@ -132,29 +169,49 @@ func (l *tableLayout) expirySQL(key string) string {
 // readRecords reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
 // maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
 func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, bytesLeft int, err error) {
-	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents) as (
-			select 0, $2::bigint, false, null::text[] collate "C", null::text[]
+	versionsSQL := "''"
+	if l.hasETag {
+		versionsSQL = "string_agg(concat_ws(' ', stamp, origin, ordinal), ' ' order by name) filter (where content is not null)"
+	}
+	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents, versions) as (
+			select 0, $2::bigint, false, null::text[] collate "C", null::text[], null::text
 			union all
-			select n + 1, room - bytes, item.present, item.names, item.contents from page,
+			select n + 1, room - bytes, item.present, item.names, item.contents, item.versions from page,
 				lateral (select ($1::text[])[n + 1] as wanted) asked,
 				lateral (select count(*) > 0 as present, coalesce(sum(octet_length(name) + octet_length(content)), 0) as bytes,
 					array_agg(name collate "C" order by name) filter (where content is not null) as names,
-					array_agg(content order by name) filter (where content is not null) as contents
+					array_agg(content order by name) filter (where content is not null) as contents, coalesce(`+versionsSQL+`, '') as versions
 					from (`+l.selectRecordContentSQL+`) part(name, content)) item
 			where n < cardinality($1) and room >= 0
-		) select room, present, names, contents, coalesce((`+l.expirySQL("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
+		) select room, present, names, contents, versions, coalesce((`+l.expirySQL("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
 	var (
 		exists          bool
 		expires         region.Expiry
 		names, contents []string
+		versions        string
 	)
-	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents, &expires}, func() error {
+	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents, &versions, &expires}, func() error {
 		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Expires: expires, Members: make([]region.Field, len(names))}
 		for i := range names {
 			item.Members[i] = region.Field{Name: names[i], Value: contents[i]}
+		}
+		if l.hasETag && exists {
+			item.ETag = etagOf(names, strings.Fields(versions))
 		}
 		items = append(items, item)
 		return nil
 	})
 	return items, maxBytes, err
+}
+
+// etagOf returns the ETag of an existing record. versions holds the stamp, origin and ordinal of each field.
+func etagOf(fields, versions []string) region.ETag {
+	etag := region.ETag(1) // An existing record without fields has this tag.
+	for i, field := range fields {
+		stamp, _ := strconv.ParseInt(versions[3*i], 10, 64)
+		origin, _ := crdt.ParseOrigin(versions[3*i+1])
+		ordinal, _ := strconv.ParseUint(versions[3*i+2], 10, 64)
+		etag = etag.With(field, crdt.Register{Meta: crdt.Meta{Stamp: crdt.Stamp(stamp), Origin: origin, Ordinal: ordinal}})
+	}
+	return etag
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -55,6 +56,42 @@ func TestList_SkipsABoundedNumberOfRows(t *testing.T) {
 			if !slices.Equal(got, want) {
 				t.Errorf("%s, descending %t: the pages are %q, want %q", class, r.Descending, got, want)
 			}
+		}
+	}
+}
+
+// Removed fields and the rows of a deleted record do not count, so garbage collection cannot change a tag.
+func TestETag_IsTheSameInAllReads(t *testing.T) {
+	t.Parallel()
+	dsn := database(t)
+	s, session := openAt(t, dsn, 0)
+	mustCommit(t, session, region.Write{Op: region.DeleteRecord, RecordClass: region.Tags, Key: "other"}) // Readers now look for tombstones.
+	exec(t, dsn, `insert into profile values ('k', '1', 7, 'eu.2', 8, 9);
+		insert into prefs values ('k', 'a b', '1', 7, 'eu.2', 8, 9), ('k', 'Z', '2', 4, 'us', 5, 6),
+			('k', 'Removed', null, 1, 'us', 1, 1), ('k', 'Deleted', '3', 1, 'ap', 1, 1), ('empty', 'removed', null, 1, 'us', 1, 1);
+		insert into life values ('prefs', 'k', 'cleared:ap', null, 1, 'ap', 1, 1)`)
+	inEU := crdt.Register{Meta: crdt.Meta{Stamp: 7, Origin: crdt.Origin{Region: "eu", Epoch: 2}, Ordinal: 9}}
+	inUS := crdt.Register{Meta: crdt.Meta{Stamp: 4, Origin: crdt.Origin{Region: "us", Epoch: 1}, Ordinal: 6}}
+	var none region.ETag
+	for ref, want := range map[region.Ref]region.ETag{
+		{Class: region.Profile, Key: "k"}:    none.With("", inEU),
+		{Class: region.Prefs, Key: "k"}:      none.With("a b", inEU).With("Z", inUS),
+		{Class: region.Prefs, Key: "empty"}:  none.With("removed", crdt.Register{Meta: inUS.Meta, Null: true}),
+		{Class: region.Prefs, Key: "absent"}: none,
+	} {
+		_, got, ok, err := s.Profile(t.Context(), ref.Key)
+		if ref.Class == region.Prefs {
+			_, got, ok, err = s.Prefs(t.Context(), ref.Key)
+		}
+		if err != nil || got != want || ok != (want != none) {
+			t.Errorf("%v: got %s, %t, %v; want %s", ref, got, ok, err, want)
+		}
+		if page, err := s.Read(t.Context(), []region.Ref{ref}, nil, 100); err != nil || page.Items[0].ETag != want {
+			t.Errorf("%v: Read returns %+v, %v; want %s", ref, page, err, want)
+		}
+		page, err := s.List(t.Context(), region.Range{Class: ref.Class, Prefix: ref.Key, Limit: 1, MaxSkippedRows: 1}, 100)
+		if err != nil || ok && page.Items[0].ETag != want {
+			t.Errorf("%v: List returns %+v, %v; want %s", ref, page, err, want)
 		}
 	}
 }

@@ -16,9 +16,9 @@ func newPrefsTable(s *Store) *classTable[state.Member, crdt.Register] {
 	cells := func(r *state.Rows) map[state.Member]*state.RowChange[crdt.Register] { return r.Prefs }
 	return &classTable[state.Member, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Prefs, table: "prefs", rowsCountAsSurvivingWrites: true,
+			class: region.Prefs, table: "prefs", rowsCountAsSurvivingWrites: true, hasETag: true,
 			selectKeysSQL:          "select key from prefs where " + left,
-			selectRecordContentSQL: "select field, value from prefs where key = wanted and " + left,
+			selectRecordContentSQL: "select field, value, stamp, origin, ordinal from prefs where key = wanted and " + left,
 			selectMemberNamesSQL:   "select field from prefs where key = wanted order by field",
 			selectForReportViewSQL: "select key, coalesce(jsonb_object_agg(field, " + valueAsJSONB + ") filter (where value is not null), '{}') as value, " +
 				stampToTimestampSQL("max(stamp)") + " as written_at, split_part((array_agg(origin order by stamp desc, origin collate \"C\" desc))[1], '.', 1) as written_in from prefs where " + left + " group by key",
@@ -32,21 +32,22 @@ func newPrefsTable(s *Store) *classTable[state.Member, crdt.Register] {
 	}
 }
 
-// Prefs reads the fields of the prefs (map) record under key, sorted by name. ok is false if the record does not exist.
-func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
+// Prefs reads the fields of the prefs (map) record under key, sorted by name, and its ETag. ok is false if
+// the record does not exist.
+func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, etag region.ETag, ok bool, err error) {
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Prefs, Key: key}, func(lifecycle *state.Lifecycle) error {
-		fields, ok = fields[:0], false
+		fields, etag = fields[:0], 0
 		return s.classes.prefs.forEachRow(ctx, key, func(name string, r crdt.Register) {
 			if lifecycle.IsFieldSoftDeleted(r) {
 				return
 			}
-			ok = true
+			etag = etag.With(name, r)
 			if !r.Null {
 				fields = append(fields, region.Field{Name: name, Value: r.Value})
 			}
 		})
 	})
-	return fields, ok, err
+	return fields, etag, etag != 0, err
 }
 
 var (

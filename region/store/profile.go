@@ -15,9 +15,9 @@ func newProfileTable(s *Store) *classTable[string, crdt.Register] {
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Register] { return r.Profile }
 	return &classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Profile, table: "profile", rowsCountAsSurvivingWrites: true,
+			class: region.Profile, table: "profile", rowsCountAsSurvivingWrites: true, hasETag: true,
 			selectKeysSQL:          "select key from profile",
-			selectRecordContentSQL: "select '', value from profile where key = wanted",
+			selectRecordContentSQL: "select '', value, stamp, origin, ordinal from profile where key = wanted",
 			selectForReportViewSQL: "select key, " + valueAsJSONB + " as value, " + stampToTimestampSQL("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
 		readBatcher:  readBatcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, cacheOpsForRegisters()), selectByKeysSQL: rows + " where key = any($1)", scan: scanRegisters},
@@ -27,12 +27,12 @@ func newProfileTable(s *Store) *classTable[string, crdt.Register] {
 	}
 }
 
-// Profile returns the value of the profile under key. ok is false if there is none.
-func (s *Store) Profile(ctx context.Context, key string) (value string, ok bool, err error) {
+// Profile returns the value and ETag of the profile under key. ok is false if there is none.
+func (s *Store) Profile(ctx context.Context, key string) (value string, etag region.ETag, ok bool, err error) {
 	err = s.classes.profile.forEachRow(ctx, key, func(_ string, r crdt.Register) {
-		value, ok = r.Value, true
+		value, etag, ok = r.Value, etag.With("", r), true
 	})
-	return value, ok, err
+	return value, etag, ok, err
 }
 
 var (

@@ -56,7 +56,7 @@ func BenchmarkStore_Profile(b *testing.B) {
 			random := rand.New(rand.NewPCG(1, 1))
 			for pb.Next() {
 				key := bench.KeyOfRank(random.Uint64N(benchRows))
-				if _, ok, err := r.store.Profile(b.Context(), key); !ok || err != nil {
+				if _, _, ok, err := r.store.Profile(b.Context(), key); !ok || err != nil {
 					b.Error(key, ok, err)
 					return
 				}

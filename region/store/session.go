@@ -170,6 +170,7 @@ func (w *Session) EnableReads() {
 	if w.sessionNumber == 0 {
 		w.sessionNumber = w.store.lastDurable.Load().sessionNumber + 1
 	}
+	w.store.setSizes.Clear() // A snapshot or another process may have changed any set.
 	w.store.cache.EnableReaders()
 	w.publishDurableLogHead(w.head)
 }

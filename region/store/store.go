@@ -36,6 +36,9 @@ type Config struct {
 
 	// MaxPartitionBytes is the size from which a partition gets no more entries. Defaults to 512 MiB.
 	MaxPartitionBytes int64
+
+	// MinRowsToCacheSetSize is the number of stored tags below which a set is counted for each read. Defaults to 256.
+	MinRowsToCacheSetSize int
 }
 
 // maxReadConnections is how many connections serve reads.
@@ -48,6 +51,7 @@ type Store struct {
 	pool       *pgxpool.Pool
 
 	cache                rowcache.Cache
+	setSizes             rowcache.SetSizes
 	classes              dataClassStores
 	unnormalizedHandles  unnormalizedNameIndex
 	textPreloadSemaphore chan struct{} // semaphore that limits concurrent queries of PreloadTexts
@@ -68,6 +72,7 @@ type Store struct {
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.EntriesPerPartition = cmp.Or(cfg.EntriesPerPartition, 1<<16)
 	cfg.MaxPartitionBytes = cmp.Or(cfg.MaxPartitionBytes, 512<<20)
+	cfg.MinRowsToCacheSetSize = cmp.Or(cfg.MinRowsToCacheSetSize, rowcache.MaxRowsPerKey)
 	pool, err := cfg.poolConfig()
 	if err != nil {
 		return nil, err

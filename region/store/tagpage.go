@@ -1,0 +1,148 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+const (
+	setsPerRoundTrip = 32
+	// maxSkippedTags bounds the deleted tags that the pages of one read skip. Each set gets an equal share.
+	maxSkippedTags = 10_000
+	countTimeout   = 30 * time.Second
+)
+
+// whereAddIsLive is whereTagNotDeleted for the one set named by the column "wanted". It reads the tombstones only once.
+const whereAddIsLive = `seq > coalesce(((select jsonb_object_agg(origin, seq) from life
+	where class = 'tags' and key = wanted and ` + whereSoftDeleteMarker + `) ->> origin)::bigint, 0)`
+
+// The lateral joins keep Postgres from planning a parallel scan, whose start takes longer than a whole page.
+const (
+	// selectTagPage scans at most $4 tags of the set $1 for $3 live ones. It also returns the tag at which it gave up.
+	selectTagPage = `select page.* from (select $1::text offset 0) asked(wanted), lateral (
+		select tag, live, n = $4 from (
+			select tag, bool_or(%s) as live, row_number() over (order by tag %[2]s rows unbounded preceding) as n
+			from tags where key = wanted and %[3]s group by tag order by tag %[2]s limit $4) scanned
+		where live or n = $4 limit $3) page`
+	selectPresentTags = `select distinct name collate "C", true, false from (select $1::text) asked(wanted), unnest($2::text[]) name
+		where exists (select from tags where key = wanted and tag = name and ` + whereAddIsLive + ` offset 0) order by 1`
+	selectSetSizes = `select wanted, size, stored from unnest($1::text[]) wanted, lateral (
+		select count(*) filter (where live) as size, count(*) as stored
+		from (select bool_or(` + whereAddIsLive + `) as live from tags where key = wanted group by tag order by tag) tag) counted`
+)
+
+// TagPage returns the tags of a set that q selects, and the set's size, from one snapshot. While the rows of a deleted
+// set are being purged, a page may be short or empty and still have a Next. The caller must check the expiry.
+func (s *Store) TagPage(ctx context.Context, key string, q region.TagQuery) (region.Item, error) {
+	page, err := s.Read(ctx, []region.Ref{{Class: region.Tags, Key: key}}, map[int]region.TagQuery{0: q}, math.MaxInt)
+	if err != nil {
+		return region.Item{}, err
+	}
+	return page.Items[0], nil
+}
+
+// setRead is a query of one set, and its result.
+type setRead struct {
+	query region.TagQuery
+	item  region.Item
+}
+
+// readSets is like readRecords, but reads a part of each set, and its size.
+func (s *Store) readSets(ctx context.Context, tx pageTx, sets []*setRead, maxBytes int) (items []region.Item, bytesLeft int, err error) {
+	for some := range slices.Chunk(sets, setsPerRoundTrip) {
+		batch := &pgx.Batch{}
+		for _, set := range some {
+			set.queueTags(batch, maxSkippedTags/len(sets))
+			batch.Queue("select coalesce(("+s.classes.tags.expirySQL("$1")+"), '')", set.item.Key).QueryRow(func(row pgx.Row) error { return row.Scan(&set.item.Expires) })
+		}
+		if err := tx.SendBatch(ctx, batch).Close(); err != nil {
+			return nil, 0, err
+		}
+		sizes, err := s.sizesOf(ctx, tx, some)
+		if err != nil {
+			return nil, 0, err
+		}
+		for _, set := range some {
+			item := set.item
+			item.Size, item.Exists = sizes[item.Key], sizes[item.Key] > 0
+			if len(item.Members) == item.Size { // Only deleted tags can follow.
+				item.Next = ""
+			}
+			for _, tag := range item.Members {
+				maxBytes -= len(tag.Name)
+			}
+			if items = append(items, item); maxBytes < 0 {
+				return items, maxBytes, nil
+			}
+		}
+	}
+	return items, maxBytes, nil
+}
+
+func (r *setRead) queueTags(b *pgx.Batch, maxSkipped int) {
+	q, order, beyond := r.query, "asc", "tag > $2"
+	if q.Descending {
+		if order, beyond = "desc", "tag < $2"; q.After == "" {
+			beyond = "$2 = ''"
+		}
+	}
+	if q.Has != nil {
+		b.Queue(selectPresentTags, r.item.Key, q.Has).Query(r.scanTags)
+	} else if q.Limit > 0 {
+		b.Queue(fmt.Sprintf(selectTagPage, whereAddIsLive, order, beyond), r.item.Key, q.After, q.Limit+1, q.Limit+1+maxSkipped).Query(r.scanTags)
+	}
+}
+
+func (r *setRead) scanTags(rows pgx.Rows) error {
+	var tag string
+	var live, gaveUp bool
+	_, err := pgx.ForEachRow(rows, []any{&tag, &live, &gaveUp}, func() error {
+		if r.query.Has == nil && len(r.item.Members) == r.query.Limit {
+			r.item.Next = r.item.Members[r.query.Limit-1].Name
+			return nil
+		}
+		if live {
+			r.item.Members = append(r.item.Members, region.Field{Name: tag})
+		}
+		if gaveUp {
+			r.item.Next = tag
+		}
+		return nil
+	})
+	return err
+}
+
+// sizesOf returns the sizes of sets by key, and counts those that are not cached. A count outlasts a cancelled request,
+// or a client with a short timeout would start it again and again.
+func (s *Store) sizesOf(ctx context.Context, tx pageTx, sets []*setRead) (map[string]int, error) {
+	sizes, uncounted := map[string]int{}, []string{}
+	for _, set := range sets {
+		if size, known := tx.sizes.Get(set.item.Key, tx.commitCount); known {
+			sizes[set.item.Key] = size
+		} else if !slices.Contains(uncounted, set.item.Key) {
+			uncounted = append(uncounted, set.item.Key)
+		}
+	}
+	if len(uncounted) == 0 {
+		return sizes, nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), countTimeout)
+	defer cancel()
+	var key string
+	var size, stored int
+	rows, _ := tx.Query(ctx, selectSetSizes, uncounted)
+	_, err := pgx.ForEachRow(rows, []any{&key, &size, &stored}, func() error {
+		if sizes[key] = size; stored >= s.cfg.MinRowsToCacheSetSize {
+			tx.sizes.Put(key, tx.commitCount, size)
+		}
+		return nil
+	})
+	return sizes, err
+}

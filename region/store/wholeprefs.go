@@ -1,0 +1,63 @@
+package store
+
+import (
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// maxWholePrefsRows limits the fields that one query reads in order to compute ETags.
+const maxWholePrefsRows = 50_000
+
+// selectWholePrefs reads up to $2[i] fields of each record $1[i], with the first $3[i] bytes of values, and $4 rows in all.
+const selectWholePrefs = `select wanted, f.* from unnest($1::text[], $2::bigint[], $3::bigint[]) asked(wanted, most, bytes) cross join lateral (
+	select field, case when value is null or sum(octet_length(value)) over (order by field rows unbounded preceding) <= bytes then value else '' end,
+		stamp, origin, seq, ordinal from prefs where key = wanted order by field limit most) f limit $4`
+
+// loadWholePrefs loads the prefs records whose ETags a transaction needs. Loading the read set has usually cached them.
+func (w *Session) loadWholePrefs(ctx context.Context, records map[string]state.WholePrefs) error {
+	var conditional, others []string
+	for key, whole := range records {
+		if whole.Loaded || whole.TooWide {
+			continue
+		}
+		var tooLarge bool
+		switch whole.Fields, whole.Loaded, tooLarge = w.store.classes.prefs.cache.SharedRows(key); {
+		case whole.Loaded:
+			records[key] = whole
+		case whole.ForIfMatch:
+			conditional = append(conditional, key)
+		case !tooLarge:
+			others = append(others, key)
+		}
+	}
+	if len(conditional)+len(others) == 0 {
+		return nil
+	}
+	return w.queryWholePrefs(ctx, slices.Concat(conditional, others), records)
+}
+
+// queryWholePrefs reads the records with the given keys, in that order, until it reaches maxWholePrefsRows.
+func (w *Session) queryWholePrefs(ctx context.Context, keys []string, records map[string]state.WholePrefs) error {
+	limits, valueBytes := make([]int, len(keys)), make([]int, len(keys))
+	for i, key := range keys {
+		if limits[i] = records[key].MaxFields() + 1; records[key].ForIfMatch {
+			valueBytes[i] = region.MaxConditionValueBytes
+		}
+	}
+	rows, _ := w.conn.Query(ctx, selectWholePrefs, keys, limits, valueBytes, maxWholePrefsRows)
+	found, err := collectByKey(rows, scanRegisters)
+	total := 0
+	for _, key := range keys {
+		if total += len(found[key]); err != nil || total >= maxWholePrefsRows {
+			break
+		}
+		whole := records[key]
+		whole.Fields, whole.TooWide = found[key], len(found[key]) > whole.MaxFields()
+		whole.Loaded = !whole.TooWide
+		records[key] = whole
+	}
+	return wrapUnavailable("read the fields of prefs", err)
+}
