@@ -15,9 +15,9 @@ type AllowedOrigins []string
 
 const (
 	// corsExposedHeaders are the response headers that a cross-origin page may read.
-	corsExposedHeaders = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"
+	corsExposedHeaders = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To, ETag, X-Changed"
 	// corsAllowedHeaders are the request headers that a cross-origin page may send.
-	corsAllowedHeaders = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate"
+	corsAllowedHeaders = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, If-None-Match, Last-Event-ID, traceparent, tracestate"
 	// corsMaxAge is the number of seconds for which a browser may cache a preflight response. It is Chromium's maximum.
 	corsMaxAge = "7200"
 )

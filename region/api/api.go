@@ -14,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/escrow"
 	"github.com/pangea-db/pangea/region/feed"
@@ -56,8 +57,9 @@ type ReplicationProgress interface {
 type AuditReader interface {
 	Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error)
 	Ledger(ctx context.Context) ([]region.LedgerRow, error)
-	// Conflicts returns up to limit conflicts whose number is less than before, newest first.
-	Conflicts(ctx context.Context, before int64, limit int) ([]region.Conflict, error)
+	// Conflicts returns up to limit matching conflicts whose number is less than before, newest first. If next is not 0,
+	// the search has stopped early, and continues with next as before.
+	Conflicts(ctx context.Context, filter region.ConflictFilter, before int64, limit int) (found []region.Conflict, next int64, err error)
 }
 
 // Config holds the API's region name, timeouts and limits.
@@ -144,7 +146,7 @@ type Backends struct {
 type API struct {
 	Backends
 	cfg               Config
-	routes            map[routeKey]*resource
+	routes            map[recordpath.Route]*resource
 	notFoundResource  *resource // placeholder under which requests without a route are counted
 	callPool          sync.Pool
 	deadlines         *deadlineCache

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/handles"
 )
 
 // maxUnthrottledBatchBytes is the body size up to which an atomic batch is exempt from the limit on concurrent batches. Larger
@@ -54,17 +53,17 @@ func (b *batchRequest) serveAtomic() error {
 		// and the tie-breaking witness, which stores no data.
 		err = b.waitForAck(&result)
 	}
-	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {
-		return b.lineProblem(refusal.Line, refusal.Err)
-	}
 	if result.Vector != nil {
 		b.setCommitHeaders(result.Vector, result.Replayed)
+	}
+	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {
+		return b.lineProblem(refusal.Line, refusal.Err)
 	}
 	if err != nil {
 		return err
 	}
-	for i, value := range result.BatchValues() {
-		b.chunkLines[i].result = region.Result{Value: value, Replayed: result.Replayed}
+	for i, line := range result.BatchResults() {
+		b.chunkLines[i].result = line
 	}
 	b.encodeResults()
 	b.httpCall.send(http.StatusOK, contentNDJSON)
@@ -85,8 +84,8 @@ func (b *batchRequest) buildAtomicWrite() (region.Write, error) {
 		*w = b.chunkLines[i].write
 		w.AwaitsReplication, size = all.AwaitsReplication, size+minEncodedSize(w)
 	}
-	if b.options.mustExist && !slices.ContainsFunc(all.BatchWrites, func(w region.Write) bool { return w.MustExist }) {
-		return all, problemMalformed.withDetail("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
+	if b.options.condition.isSet() && !slices.ContainsFunc(all.BatchWrites, func(w region.Write) bool { return w.Class().Deletable() }) {
+		return all, problemMalformed.withDetail("Leave out If-Match and If-None-Match: they do not apply to handles and stock, and the batch has no other line.")
 	}
 	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.
 		return all, region.ErrBatchTooLarge
@@ -125,7 +124,7 @@ func (b *batchRequest) checkResidency() error {
 
 func (b *batchRequest) commitAtomic(combined region.Write) (region.Result, error) {
 	if combined.ChangesHandles() {
-		return b.api.Handles.CommitBatch(b.ctx, combined, handles.AckOptions{AllPeers: b.options.ack == ackAll, Timeout: b.options.ackTimeout})
+		return b.api.Handles.CommitBatch(b.ctx, combined, b.handleAckOptions())
 	}
 	return b.api.Writer.Do(b.ctx, combined)
 }
@@ -138,7 +137,7 @@ func (b *batchRequest) lineProblem(i int, err error) *problem {
 		b.setResponseVector(shown)
 		err = b.problemForHandleOutcome(denied.Name, denied.Result, claimOrRelease{b.chunkLines[i].write.Op, b.chunkLines[i].write.Value})
 	}
-	p := b.asProblem(err)
+	p := b.asProblem(explainMissingRecord(&b.chunkLines[i].write, err))
 	p.batchLineNumber, p.batchLineOrErasureID = i+1, b.chunkLines[i].id
 	return p
 }

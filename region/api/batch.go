@@ -63,17 +63,20 @@ type batchRequest struct {
 }
 
 // parseNextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
-// were any.
+// were any. In a plain batch three handle lines count as one, because each chunk of them costs a round trip between regions.
 func (b *batchRequest) parseNextChunk(n int) bool {
 	if b.chunkLines = b.chunkLines[:0]; b.chunkLines == nil {
 		b.chunkLines = make([]batchLine, 0, min(n, 1+bytes.Count(b.unparsedBody, []byte{'\n'})))
 	}
-	for len(b.unparsedBody) > 0 && len(b.chunkLines) < n {
+	for handleLines := 0; len(b.unparsedBody) > 0 && len(b.chunkLines)-handleLines*2/3 < n; {
 		var text []byte
 		text, b.unparsedBody, _ = bytes.Cut(b.unparsedBody, []byte{'\n'})
 		if text = bytes.TrimSpace(text); len(text) > 0 {
 			b.chunkLines = append(b.chunkLines, b.parseLine(text))
 			b.parsedLineCount++
+			if !b.atomic && b.chunkLines[len(b.chunkLines)-1].isHandle() {
+				handleLines++
+			}
 		}
 	}
 	return len(b.chunkLines) > 0
@@ -106,7 +109,7 @@ func (b *batchRequest) streamResults(w io.Writer) error {
 			return b.setVersionTrailer()
 		}
 		if err := b.acquireCommitSlot(); err != nil {
-			b.failLines(err)
+			b.failLines(err, true)
 			b.encodeResults()
 			continue
 		}
@@ -130,22 +133,42 @@ func (b *batchRequest) setVersionTrailer() error {
 func (b *batchRequest) commitChunk() {
 	defer func() { <-b.api.batchSlots }()
 	writes := make([]region.Write, 0, len(b.chunkLines))
+	var claims []region.Write
 	for _, l := range b.chunkLines {
-		if l.err == nil {
+		if l.err == nil && l.isHandle() {
+			claims = append(claims, l.write)
+		} else if l.err == nil {
 			l.write.AwaitsReplication = b.options.ack.needsPeers()
 			writes = append(writes, l.write)
 		}
 	}
+	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
 	if len(writes) > 0 {
 		b.commitWrites(writes)
+	}
+	if len(claims) > 0 {
+		b.commitHandles(claims)
 	}
 	b.encodeResults()
 }
 
-// failLines sets err on each line of the current chunk that has no error yet.
-func (b *batchRequest) failLines(err error) {
+// commitHandles has the owners decide the valid handle lines of the current chunk, each as a single request.
+func (b *batchRequest) commitHandles(claims []region.Write) {
+	results, errs := b.api.Handles.ClaimOrReleaseEach(b.ctx, claims, b.forwardedHeaders(), b.handleAckOptions())
+	i := 0
 	for n := range b.chunkLines {
-		if l := &b.chunkLines[n]; l.err == nil {
+		if l := &b.chunkLines[n]; l.err == nil && l.isHandle() {
+			l.write, l.result = claims[i], results[i]
+			l.err = cmp.Or(errs[i], b.problemForHandleOutcome(l.write.Key, l.result, claimOrRelease{l.write.Op, l.write.Value}))
+			i++
+		}
+	}
+}
+
+// failLines sets err on each line of the current chunk that has no error yet, and on handle lines only if handlesToo.
+func (b *batchRequest) failLines(err error, handlesToo bool) {
+	for n := range b.chunkLines {
+		if l := &b.chunkLines[n]; l.err == nil && (handlesToo || !l.isHandle()) {
 			l.err = err
 		}
 	}
@@ -159,53 +182,17 @@ func (b *batchRequest) encodeResults() {
 }
 
 func (b *batchRequest) commitWrites(writes []region.Write) {
-	ctx := b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
-	results, errs := b.api.Escrow.SellEach(ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
+	results, errs := b.api.Escrow.SellEach(b.ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
 	entries, i := crdt.Vector{}, 0
 	for n := range b.chunkLines {
-		if l := &b.chunkLines[n]; l.err == nil {
-			if l.result, l.err = results[i], errs[i]; l.err == nil {
+		if l := &b.chunkLines[n]; l.err == nil && !l.isHandle() {
+			if l.result, l.err = results[i], explainMissingRecord(&l.write, errs[i]); l.err == nil {
 				b.addEntriesToReplicate(entries, &l.result)
 			}
 			i++
 		}
 	}
-	b.ctx = ctx
 	if err := b.waitStoredByPeers(entries); err != nil {
-		b.failLines(err)
+		b.failLines(err, false)
 	}
-}
-
-// appendResult appends the result of the batch line l to the response. The version vector in that result includes the
-// writes of all earlier lines too.
-func (b *batchRequest) appendResult(l *batchLine) {
-	out := append(b.responseBody, '{')
-	if l.err != nil {
-		out = b.appendProblem(out, b.asProblem(l.err))
-	} else {
-		out = append(out, `"status":200`...)
-	}
-	if l.id != "" {
-		out = appendJSONString(append(out, `,"id":`...), l.id)
-	}
-	if l.err == nil {
-		if l.write.Op == region.IncrCounter {
-			out = appendCounterValue(append(out, `,"value":`...), l.result.Value)
-		}
-		if l.write.Class() == region.Stock {
-			out = appendStockLevel(out, region.ParseStockLevel(l.result.Value))
-		}
-		if l.result.Replayed {
-			out = append(out, `,"replayed":true`...)
-		}
-	}
-	if shown := b.responseVector.vector; !shown.Covers(l.result.Vector) {
-		shown = shown.Clone()
-		shown.Join(l.result.Vector)
-		b.setResponseVector(shown)
-	}
-	if l.err == nil || b.responseVector.headerValue != "" {
-		out = b.appendVersionVector(out)
-	}
-	b.responseBody = append(out, '}', '\n')
 }

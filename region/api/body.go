@@ -93,10 +93,12 @@ func (c *httpCall) setIdempotencyHash() {
 	}
 }
 
-// setIdempotencyHashFor hashes requestLine, the body, X-Expires and If-Match, to detect reuse of an idempotency key.
+// setIdempotencyHashFor hashes requestLine, the body, the expiry and the condition, to detect reuse of an idempotency key.
 func (c *httpCall) setIdempotencyHashFor(requestLine string) {
 	if c.options.idempotency.Key != "" {
 		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(requestLine)).Next(c.body)
-		c.options.idempotency.Flags = region.RequestFlagsOf(c.options.expires, c.options.mustExist)
+		var w region.Write
+		c.options.copyTo(&w)
+		c.options.idempotency.Flags = w.RequestFlags()
 	}
 }

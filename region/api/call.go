@@ -34,12 +34,14 @@ type httpCall struct {
 	options                requestOptions
 	responseVector         *encodedVector // version vector of the response; nil until it is known
 	dbRollbackCountAtStart uint64         // number of database rollbacks before this request read any data
+	currentValueBytes      int            // size of the values that failed conditions have reported so far
 	streaming              bool           // whether the response body is sent after the handler has returned
 	cleanup                func()         // called when the call ends; may be nil
 
 	body         []byte // request body, decompressed
 	compactBody  []byte // request body as compact JSON
 	responseBody []byte
+	etagBuffer   [18]byte // room for a quoted entity tag
 }
 
 const (

@@ -10,19 +10,21 @@ import (
 
 // Reader reads committed state. ok is false if there is no such record. Only List filters out expired records.
 type Reader interface {
-	Profile(ctx context.Context, key string) (value string, ok bool, err error)
+	Profile(ctx context.Context, key string) (value string, etag region.ETag, ok bool, err error)
 	// Counter returns "" if there is no such counter.
 	Counter(ctx context.Context, key string) (value string, err error)
 	Tags(ctx context.Context, key string) ([]string, error)
-	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
+	// TagPage returns a part of a set, with the size and the expiry of the set.
+	TagPage(ctx context.Context, key string, q region.TagQuery) (region.Item, error)
+	Prefs(ctx context.Context, key string) (fields []region.Field, etag region.ETag, ok bool, err error)
 	// Text returns the content of a collaborative text, and the version vector of that content. The content is current:
 	// the region has applied no later edit of this text.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
 	Stock(ctx context.Context, key string) (crdt.Stock, error)
 	Expires(ctx context.Context, ref region.Ref) (region.Expiry, error)
-	// List and Read return up to about maxBytes of records from one database snapshot.
+	// List and Read return up to about maxBytes of records from one database snapshot. The keys of tagQueries are indexes in refs.
 	List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error)
-	Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error)
+	Read(ctx context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error)
 }
 
 // singleRecordRoutes returns the routes that read and write single records.
@@ -64,15 +66,16 @@ const (
 	batchFieldClaimant
 	batchFieldExpires
 	batchFieldIfMatch
+	batchFieldIfNoneMatch
 	numBatchFields
 )
 
 func parseBatchLineFields(doc []byte) (rawJSONFields, error) {
-	return parseObject(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match")
+	return parseObject(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match", "if_none_match")
 }
 
 // batchOpNames lists the operations that parseBatchOp accepts, for error messages.
-const batchOpNames = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete"
+const batchOpNames = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete or .expire"
 
 // parseBatchOp builds the write for a batch line's operation. It clears each JSON member that it uses, so that the caller
 // can reject the leftover members. w.Op is 0 if op is unknown.
@@ -108,37 +111,34 @@ func parseBatchOp(op []byte, in *rawJSONFields) (w region.Write, err error) {
 		}
 		w.Value, err = parseName("claimant", in.take(batchFieldClaimant))
 	default:
-		if w.RecordClass = parseDeleteOp(op); w.RecordClass == 0 {
+		if w.Op, w.RecordClass = parseLifecycleOp(op); w.Op == 0 {
 			return w, problemUnprocessable.withDetail(`Send "op" as %s.`, batchOpNames)
 		}
-		w.Op = region.DeleteRecord
 	}
 	return w, err
 }
 
 // appendRecordJSON appends the JSON members that a GET of the record returns, except key and version_vector.
 func (c *httpCall) appendRecordJSON(b []byte, item *region.Item) []byte {
-	if item.Exists && item.Expires != "" {
-		b = appendJSONString(append(b, `,"expires":`...), formatExpiry(item.Expires))
+	if item.Exists {
+		b = appendExpiry(b, item.Expires)
 	}
 	switch item.Class {
 	case region.Profile:
-		return append(append(b, `,"value":`...), item.Value()...)
+		return appendETag(append(append(b, `,"value":`...), item.Value()...), item.ETag)
 	case region.Counter:
 		return appendCounterValue(append(b, `,"value":`...), cmp.Or(item.Value(), "0"))
 	case region.Tags:
 		return appendTags(append(b, `,"tags":`...), item.MemberNames())
 	case region.Prefs:
-		return appendFields(append(b, `,"value":`...), item.Members)
+		return appendETag(appendFields(append(b, `,"value":`...), item.Members), item.ETag)
 	case region.Text:
 		return appendJSONString(append(b, `,"text":`...), item.Value())
 	case region.Stock:
 		stock, _ := crdt.ParseStock(item.Value()) // A stock that does not exist reads as empty.
 		return c.appendStock(b, stock)
 	case region.Handle:
-		b = appendJSONString(append(b, `,"name":`...), item.Key)
-		b = appendJSONString(append(b, `,"claimant":`...), item.Value())
-		return appendJSONString(append(b, `,"owner":`...), c.api.Handles.Owner(item.Key))
+		return c.appendHandle(append(b, ','), item.Key, item.Value())
 	}
 	panic("appendRecordJSON lacks the class " + item.Class.String())
 }

@@ -6,16 +6,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/region"
 )
 
 func TestClasses_HaveRoutes(t *testing.T) {
 	reads, writes := map[string]bool{}, map[string]bool{}
 	for _, r := range singleRecordRoutes() {
-		if s, _ := splitPath(r.path); r.kind == kindRead {
-			reads[s.firstSegment] = true
+		if s := recordpath.Parse(r.method, r.path); r.kind == kindRead {
+			reads[s.Root] = true
 		} else {
-			writes[s.firstSegment] = true
+			writes[s.Root] = true
 		}
 	}
 	for _, c := range region.Classes() {

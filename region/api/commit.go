@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -19,12 +20,16 @@ func (c *httpCall) commit(w region.Write) (region.Result, error) {
 // commitLocally commits the write w in this region, without waiting for peers.
 func (c *httpCall) commitLocally(w region.Write) (region.Result, error) {
 	w.Key, w.Idempotency, w.AwaitsReplication = c.key, c.options.idempotency, c.options.ack.needsPeers()
-	w.Expires, w.MustExist = c.options.expires, c.options.mustExist
-	result, err := c.api.Writer.Do(c.ctx, w)
-	if err != nil {
-		return result, err
+	if err := c.options.applyTo(&w); err != nil {
+		return region.Result{}, err
 	}
-	c.setCommitHeaders(result.Vector, result.Replayed)
+	result, err := c.api.Writer.Do(c.ctx, w)
+	if err == nil || result.Vector != nil { // A failed condition has the vector of the state that it saw.
+		c.setCommitHeaders(result.Vector, result.Replayed)
+	}
+	if err != nil {
+		return result, explainMissingRecord(&w, err)
+	}
 	c.setExpiryHeader(result.Expires)
 	return result, nil
 }
@@ -87,6 +92,11 @@ func (c *httpCall) commitAndRespond(w region.Write, respond func(region.Result) 
 	result, err := c.commit(w)
 	if err != nil {
 		return err
+	}
+	if result.ETag != 0 {
+		c.setETagHeader(result.ETag)
+	} else if w.Op.Class() == region.Tags {
+		c.req.Response.Header.Set("X-Changed", strconv.FormatBool(result.Changed))
 	}
 	if c.options.preferMinimalResponse {
 		return c.respondNoContent()

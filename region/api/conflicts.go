@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"math"
 	"net/url"
 	"strconv"
@@ -18,19 +19,39 @@ const (
 // as ?before=.
 func (c *httpCall) getConflicts(query url.Values) error {
 	before, limit, err := c.parseConflictsPage(query)
-	if err != nil {
+	filter, filterErr := parseConflictFilter(query)
+	if err := cmp.Or(err, filterErr); err != nil {
 		return err
 	}
 	c.setResponseVector(c.api.Positions.Vector())
-	conflicts, err := c.api.Audit.Conflicts(c.ctx, before, limit)
+	conflicts, stoppedAt, err := c.api.Audit.Conflicts(c.ctx, filter, before, limit)
 	if err != nil {
 		return err
 	}
+	var next *region.ConflictID
+	if stoppedAt != 0 {
+		next = &region.ConflictID{Region: c.api.cfg.Region, Number: stoppedAt}
+	}
 	return c.respondJSON(struct {
-		Region    string            `json:"region"`
-		Vector    string            `json:"version_vector"`
-		Conflicts []region.Conflict `json:"conflicts"`
-	}{c.api.cfg.Region, c.responseVector.headerValue, append([]region.Conflict{}, conflicts...)})
+		Region    string             `json:"region"`
+		Vector    string             `json:"version_vector"`
+		Conflicts []region.Conflict  `json:"conflicts"`
+		Next      *region.ConflictID `json:"next,omitempty"`
+	}{c.api.cfg.Region, c.responseVector.headerValue, append([]region.Conflict{}, conflicts...), next})
+}
+
+// parseConflictFilter parses ?class=, ?key= and ?prefix=. An empty parameter matches all conflicts.
+func parseConflictFilter(query url.Values) (region.ConflictFilter, error) {
+	f := region.ConflictFilter{Class: region.ClassNamed(query.Get("class")), Key: query.Get("key"), Prefix: query.Get("prefix")}
+	switch {
+	case f.Class == 0 && query.Get("class") != "":
+		return f, problemMalformed.withDetail("Send ?class= as one of %v.", region.Classes())
+	case f.Key != "" && !isValidName(f.Key), f.Prefix != "" && !isValidName(f.Prefix):
+		return f, problemMalformed.withDetail("Send ?key= and ?prefix= with up to %d bytes of UTF-8 without control characters.", maxNameBytes)
+	case f.Class == region.Handle:
+		f.Key, f.Prefix = region.NormalizeHandleName(f.Key), region.NormalizeHandleName(f.Prefix)
+	}
+	return f, nil
 }
 
 func (c *httpCall) parseConflictsPage(query url.Values) (beforeID int64, limit int, err error) {
@@ -82,7 +103,7 @@ func (c *httpCall) lookupConflict() (region.Conflict, error) {
 	if id.Region != c.api.cfg.Region {
 		return region.Conflict{}, problemRecordNotFound.withDetail("Ask %s for its conflicts, this is %s.", id.Region, c.api.cfg.Region)
 	}
-	found, err := c.api.Audit.Conflicts(c.ctx, id.Number+1, 1)
+	found, _, err := c.api.Audit.Conflicts(c.ctx, region.ConflictFilter{}, id.Number+1, 1)
 	if err != nil {
 		return region.Conflict{}, err
 	}

@@ -4,6 +4,9 @@ import "strings"
 
 func batchCases() []contractCase {
 	keyed := map[string]string{"Idempotency-Key": "{key}"}
+	handle := func(verb, claimant string) string {
+		return `{"op":"handle.` + verb + `","key":"{key}","claimant":"` + claimant + `"}`
+	}
 	return []contractCase{
 		{"batch: every op, in order", []step{
 			{Do: "POST /batch", Header: map[string]string{"Content-Type": "application/x-ndjson"}, Body: lines(
@@ -41,6 +44,15 @@ func batchCases() []contractCase {
 			{Do: "GET /counter/{key}", Status: 200, Response: `{"value":2}`},
 			{Do: "GET /tags/{key}", Status: 200, Response: `{"tags":[]}`},
 			{Do: "GET /profile/{key}", Status: 404, Problem: "absent"},
+		}},
+		{"batch: handles act as single requests", []step{
+			{Do: "POST /batch", Header: keyed, Body: lines(handle("put", "a"), `{"op":"counter.incr","key":"{key}"}`), Status: 200, Raw: `{"status":200,"value":1,`},
+			{Do: "POST /batch", Header: keyed, Body: handle("put", "a"), Status: 200, Raw: `{"status":201,"name":"{key}","claimant":"a","owner":"`},
+			{Do: "POST /batch", Body: handle("put", "a"), Status: 200, Raw: `{"status":200,"name":"{key}","claimant":"a",`},
+			{Do: "POST /batch", Body: handle("put", "b"), Status: 200, Raw: `{"status":409,`},
+			{Do: "POST /batch", Body: lines(handle("delete", "a"), handle("delete", "a"), handle("put", "b")), Status: 200, Raw: `{"status":404,`},
+			{Do: "GET /handle/{key}", Status: 200, Response: `{"claimant":"b"}`},
+			{Do: "POST /claim", Body: "[{}]", Status: 422, Problem: "impossible"},
 		}},
 		{"batch: curl -d removes the line ends", []step{
 			{Do: "POST /batch", Body: strings.Repeat(`{"op":"counter.incr","key":"{key}"}`, 3), Status: 200, Raw: "use --data-binary"},

@@ -11,7 +11,6 @@ func keyCases() []contractCase {
 			{Do: "PUT /profile/{key}a%2Fb", Body: `1`, Status: 200, Response: `{"key":"{key}a/b"}`},
 			{Do: "GET /profile/{key}a%2fb", Status: 200, Response: `{"key":"{key}a/b","value":1}`},
 			{Do: "GET /profile/{key}a", Status: 404, Problem: "absent"},
-			{Do: "GET /profile/{key}a/b", Status: 404, Problem: "no-route"},
 			{Do: "PUT /profile/{key}%2F%7Bc%7D", Body: `2`, Status: 200, Response: `{"key":"{key}/{c}"}`},
 			{Do: "PUT /profile/%2F", Body: `3`, Status: 200, Response: `{"key":"/"}`},
 			{Do: "GET /profile/%2F", Status: 200, Response: `{"key":"/"}`},

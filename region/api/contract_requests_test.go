@@ -2,8 +2,8 @@ package api_test
 
 func routeCases() (cases []contractCase) {
 	for _, path := range []string{
-		"/", "//", "/profiles", "/nothing", "/nothing/a", "/counter/a/reset", "/counter/a/incr/", "/counter/a/incr/b", "/profile/a/", "//profile/a",
-		"/Profile/a", "/batch/", "/handle/a/b", "/../profile/a", "/console",
+		"/", "//", "/profiles", "/nothing", "/nothing/a", "//profile/a",
+		"/Profile/a", "/batch/", "/log/a/b", "/../profile/a", "/console",
 	} {
 		cases = append(cases, contractCase{"routes: none at " + path, []step{
 			{Do: "GET " + path, Status: 404, Problem: "no-route"},

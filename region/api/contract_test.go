@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"reflect"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,7 +37,7 @@ type contractCase struct {
 }
 
 // step is one request and what must come of it. In Do, Body and Response, {key} stands
-// for the case's key.
+// for the case's key, {etag} for the latest entity tag of the earlier steps, and {stale} for the one before it.
 type step struct {
 	Do     string // method and path
 	Header map[string]string
@@ -46,24 +47,37 @@ type step struct {
 	Status   int
 	Problem  string            // the name in the problem's type
 	Response string            // JSON: members that the response must have, among others
-	Raw      string            // text that must be in the response as it is
+	Raw      string            // text that must be in the response as it is, apart from entity tags if it names none
 	Headers  map[string]string // that the response must have
 }
 
 // keepsContract runs every case against the region at base, and holds what is sent and
 // returned against the interface's description.
 func keepsContract(t *testing.T, base string) {
-	cases := slices.Concat(valueCases(), handleCases(), keyCases(), bodyCases(), routeCases(), headerCases(), onceCases(), batchCases(), listCases(), readCases(), accountCases(), erasureCases(), stockCases())
+	cases := slices.Concat(valueCases(), handleCases(), keyCases(), bodyCases(), routeCases(), headerCases(), onceCases(), batchCases(), listCases(), readCases(), accountCases(), erasureCases(), stockCases(),
+		conditionCases(), lifecycleCases(), setCases())
 	for i, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
-			fill := strings.NewReplacer("{key}", "contract-"+strconv.Itoa(i))
+			var etag, stale string
 			for _, s := range c.Steps {
-				resp, body := s.run(t, base, fill)
+				resp, body := s.run(t, base, strings.NewReplacer("{key}", "contract-"+strconv.Itoa(i), "{etag}", etag, "{stale}", stale))
+				if got := etagOf(resp, body); got != "" && got != etag {
+					etag, stale = got, etag
+				}
 				resp.Request.Header.Del(s.Vain)
 				openapitest.Read(t).Check(t, resp.Request, resp, body)
 			}
 		})
 	}
+}
+
+var etagMember = regexp.MustCompile(`,"etag":"\w+"`)
+
+// etagOf returns the first entity tag in a response, without quotes.
+func etagOf(resp *http.Response, body []byte) string {
+	_, rest, _ := strings.Cut(string(body), `"etag":`)
+	etag, _, _ := strings.Cut(strings.TrimPrefix(resp.Header.Get("ETag")+rest, `"`), `"`)
+	return etag
 }
 
 func (s step) run(t *testing.T, base string, fill *strings.Replacer) (*http.Response, []byte) {
@@ -80,12 +94,12 @@ func (s step) run(t *testing.T, base string, fill *strings.Replacer) (*http.Resp
 	if resp.StatusCode != s.Status {
 		t.Fatalf("%s: got %d, want %d: %.300s", s.Do, resp.StatusCode, s.Status, body)
 	}
-	s.checkHeaders(t, resp)
+	s.checkHeaders(t, resp, fill)
 	s.checkBody(t, resp, body, fill)
 	return resp, body
 }
 
-func (s step) checkHeaders(t *testing.T, resp *http.Response) {
+func (s step) checkHeaders(t *testing.T, resp *http.Response, fill *strings.Replacer) {
 	t.Helper()
 	if resp.Header.Get("X-Served-By") == "" {
 		t.Errorf("%s: no X-Served-By", s.Do)
@@ -94,7 +108,7 @@ func (s step) checkHeaders(t *testing.T, resp *http.Response) {
 		t.Errorf("%s: 503 without Retry-After", s.Do)
 	}
 	for name, want := range s.Headers {
-		if got := resp.Header.Get(name); got != want {
+		if got, want := resp.Header.Get(name), fill.Replace(want); got != want {
 			t.Errorf("%s: got %s %q, want %q", s.Do, name, got, want)
 		}
 	}
@@ -102,7 +116,11 @@ func (s step) checkHeaders(t *testing.T, resp *http.Response) {
 
 func (s step) checkBody(t *testing.T, resp *http.Response, body []byte, fill *strings.Replacer) {
 	t.Helper()
-	if s.Raw != "" && !bytes.Contains(body, []byte(fill.Replace(s.Raw))) {
+	text := body
+	if !strings.Contains(s.Raw, `"etag"`) {
+		text = etagMember.ReplaceAll(body, nil)
+	}
+	if s.Raw != "" && !bytes.Contains(text, []byte(fill.Replace(s.Raw))) {
 		t.Errorf("%s: got %.300s, want %q in it", s.Do, body, s.Raw)
 	}
 	if resp.StatusCode >= 400 && resp.Request.Method != http.MethodHead {

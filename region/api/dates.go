@@ -1,25 +1,64 @@
 package api
 
 import (
+	"cmp"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
 )
 
-// parseExpiry parses "never" or a time with a zone. name identifies the header or member in errors.
-func parseExpiry(name, value string) (region.Expiry, error) {
+// maxExpiryDays limits an expiry that is given as a duration.
+const maxExpiryDays = 36_500
+
+// expiry is the expiry that a request asks for. At most one field is set.
+type expiry struct {
+	at    region.Expiry
+	after time.Duration // counted from the commit
+}
+
+func (e expiry) isSet() bool { return e != expiry{} }
+
+// parseExpiryMember parses the JSON value of a member "expires".
+func parseExpiryMember(raw []byte) (expiry, error) {
+	return parseExpiry(`"expires"`, cmp.Or(unquote(raw), string(raw)))
+}
+
+// parseExpiry parses "never", a duration, or a time with a zone. name identifies the header or member in errors.
+func parseExpiry(name, value string) (expiry, error) {
 	if strings.EqualFold(value, string(region.NeverExpires)) {
-		return region.NeverExpires, nil
+		return expiry{at: region.NeverExpires}, nil
+	}
+	if after, ok := parseDuration(value); ok {
+		return expiry{after: after}, nil
 	}
 	t, ok := parseTime(value)
 	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {
-		return "", problemMalformed.withDetail("Send %s as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
+		return expiry{}, problemMalformed.withDetail("Send %s as a positive duration such as 90s, 30m, 12h or 7d (at most %dd), "+
+			"as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, maxExpiryDays, value)
 	}
 	if t.Unix() < 0 { // A time before 1970 is probably an unset value, such as Go's zero time.
-		return "", problemMalformed.withDetail("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
+		return expiry{}, problemMalformed.withDetail("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
 	}
-	return region.ExpiryAt(t), nil
+	return expiry{at: region.ExpiryAt(t)}, nil
+}
+
+// parseDuration parses a positive duration in Go's syntax, which may begin with a number of days: 90s, 1h30m, 7d, 1d12h.
+// It refuses a capital M, which often means months.
+func parseDuration(value string) (time.Duration, bool) {
+	if strings.ContainsAny(value, "M:-") {
+		return 0, false
+	}
+	days, rest, hasDays := strings.Cut(strings.ToLower(value), "d")
+	if !hasDays {
+		days, rest = "0", days
+	}
+	n, daysErr := strconv.ParseFloat(days, 64)
+	d, err := time.ParseDuration(cmp.Or(rest, "0"))
+	total := n + d.Hours()/24
+	d += time.Duration(n * float64(24*time.Hour))
+	return d, daysErr == nil && err == nil && total <= maxExpiryDays && d > 0
 }
 
 // parseTime reads a time as common languages, databases and tools print it. It refuses what is ambiguous: no zone, only an

@@ -106,3 +106,9 @@ func unquoteName(raw []byte) (string, bool) {
 	}
 	return s, isValidName(s)
 }
+
+// unquote decodes a JSON string of any length. It returns "" for other JSON values.
+func unquote(raw []byte) string {
+	text, _ := jsontext.AppendUnquote(nil, raw)
+	return string(text)
+}

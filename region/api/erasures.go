@@ -15,8 +15,8 @@ import (
 // startErasure serves POST /erasures. It commits a request to permanently erase a person's data. The request
 // replicates, and every region executes it (I17).
 func (c *httpCall) startErasure() error {
-	if c.options.expires != "" || c.options.mustExist {
-		return problemUnprocessable.withDetail("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
+	if c.options.hasExpiryOrCondition() {
+		return problemUnprocessable.withDetail("Leave out X-Expires, If-Match and If-None-Match: an erasure begins at once, whatever exists.")
 	}
 	subject, err := c.readErasureSubject()
 	if err != nil {

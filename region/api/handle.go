@@ -110,7 +110,7 @@ func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions)
 	if err := c.waitForMinVector(); err != nil {
 		return err
 	}
-	result, err := serve(handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackTimeout})
+	result, err := serve(c.handleAckOptions())
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
@@ -132,13 +132,17 @@ func (c *httpCall) forwardToOwner(isRelay bool) error {
 
 // forwardedRequest returns a copy of the request to send to another region.
 func (c *httpCall) forwardedRequest(isRelay bool) handles.ForwardedRequest {
-	request := handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.body), AlreadyForwarded: isRelay}
+	return handles.ForwardedRequest{Method: c.method(), URI: c.uri, Header: c.forwardedHeaders(), Body: bytes.Clone(c.body), AlreadyForwarded: isRelay}
+}
+
+func (c *httpCall) forwardedHeaders() http.Header {
+	header := http.Header{}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
-			request.Header.Add(name, string(value))
+			header.Add(name, string(value))
 		}
 	}
-	return request
+	return header
 }
 
 // relayReply responds with the status, the body and the named headers of another region's reply.
@@ -163,17 +167,29 @@ func (c *httpCall) respondWithHandleResult(r region.Result, err error) error {
 	if err := c.problemForHandleOutcome(c.key, r, c.claimOrRelease); err != nil {
 		return err
 	}
-	c.beginJSONResponse("name", "claimant")
-	if r.Value == "" {
-		c.responseBody = append(c.responseBody, "null"...)
+	c.responseBody = c.appendHandle(append(c.responseBody[:0], '{'), c.key, r.Value)
+	return c.finishJSONResponse(successStatus(r.Outcome))
+}
+
+// appendHandle appends the JSON members "name", "claimant" and "owner", without a leading comma.
+func (c *httpCall) appendHandle(b []byte, name, claimant string) []byte {
+	if b = append(appendJSONString(append(b, `"name":`...), name), `,"claimant":`...); claimant == "" {
+		b = append(b, "null"...)
 	} else {
-		c.responseBody = appendJSONString(c.responseBody, r.Value)
+		b = appendJSONString(b, claimant)
 	}
-	c.responseBody = appendJSONString(append(c.responseBody, `,"owner":`...), c.api.Handles.Owner(c.key))
-	if r.Outcome == region.HandleClaimed {
-		return c.finishJSONResponse(http.StatusCreated)
+	return appendJSONString(append(b, `,"owner":`...), c.api.Handles.Owner(name))
+}
+
+func successStatus(outcome region.Outcome) int {
+	if outcome == region.HandleClaimed {
+		return http.StatusCreated
 	}
-	return c.finishJSONResponse(http.StatusOK)
+	return http.StatusOK
+}
+
+func (c *httpCall) handleAckOptions() handles.AckOptions {
+	return handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackTimeout}
 }
 
 // claimOrRelease is a request to claim or release a handle (unique name).

@@ -52,14 +52,14 @@ func (i *instant) DoAll(ctx context.Context, ws []region.Write) ([]region.Result
 	return results, errs
 }
 
-func (i *instant) Profile(context.Context, string) (string, bool, error) {
-	return benchValue, true, nil
+func (i *instant) Profile(context.Context, string) (string, region.ETag, bool, error) {
+	return benchValue, 1, true, nil
 }
 
 func (i *instant) Counter(context.Context, string) (string, error) { return "12345", nil }
 
 func (i *instant) Tags(context.Context, string) ([]string, error) { return []string{"go", "sql"}, nil }
 
-func (i *instant) Prefs(context.Context, string) ([]region.Field, bool, error) {
-	return []region.Field{{Name: "theme", Value: benchValue}}, true, nil
+func (i *instant) Prefs(context.Context, string) ([]region.Field, region.ETag, bool, error) {
+	return []region.Field{{Name: "theme", Value: benchValue}}, 1, true, nil
 }

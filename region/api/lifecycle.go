@@ -2,26 +2,25 @@ package api
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"strings"
 
 	"github.com/pangea-db/pangea/region"
 )
 
-// routesForDeletion returns a DELETE route for each data class whose records can be deleted.
+// routesForDeletion returns the routes that delete a record and set its expiry, for each data class whose records can be deleted.
 func routesForDeletion() (routes []route) {
 	for _, class := range region.Classes() {
 		if class.Deletable() {
 			routes = append(routes, route{"DELETE", "/" + class.String() + "/{key}", kindWrite, func(c *httpCall) error { return c.deleteRecord(class) }})
+			routes = append(routes, route{"POST", "/" + class.String() + "/{key}/expire", kindWrite, func(c *httpCall) error { return c.expireRecord(class) }})
 		}
 	}
 	return routes
 }
 
 func (c *httpCall) deleteRecord(class region.Class) error {
-	if c.options.expires != "" {
-		return problemMalformed.withDetail("Leave out X-Expires: a deletion removes the record at once.")
-	}
 	if c.hasBody() {
 		return problemMalformed.withDetail("Send no body: DELETE deletes the whole record.")
 	}
@@ -40,74 +39,54 @@ func (c *httpCall) hasBody() bool {
 	return len(doc) > 0 && string(doc) != "{}"
 }
 
-// parseDeleteOp returns the data class named in a batch operation such as "profile.delete", or 0 if op is not a
-// deletion.
-func parseDeleteOp(op []byte) region.Class {
-	name, _ := unquoteName(op)
-	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {
-		return region.ClassNamed(name)
-	}
-	return 0
-}
-
-// parseExpiresAndIfMatch parses X-Expires and If-Match. It rejects other conditional headers, which are not supported.
-func (c *httpCall) parseExpiresAndIfMatch() (err error) {
-	head := &c.req.Request.Header
-	for name, value := range head.All() {
-		switch {
-		case string(name) == "X-Expires":
-			c.options.expires, err = parseExpiry("X-Expires", joinWithCommas(head.PeekAll("X-Expires")))
-		case string(name) == "If-Match":
-			c.options.mustExist, err = true, checkIfMatch("If-Match", string(value))
-		case isConditionalHeader(name, value):
-			err = problemMalformed.withDetail("Leave out %.32s: the only condition of a write is If-Match: *. To create something only once, claim a handle in an atomic batch.", name)
+// expireRecord sets only the expiry of a record, from X-Expires or from the body.
+func (c *httpCall) expireRecord(class region.Class) error {
+	if c.hasBody() {
+		in, err := c.parseBodyObject("expires")
+		if err == nil && isPresentAndNotNull(in[0]) {
+			c.options.expiry, err = parseExpiryMember(in[0])
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if c.op.runsInOwnerRegion && (c.options.expires != "" || c.options.mustExist) {
-		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a handle is held until its claimant releases it.")
-	}
-	return nil
+	return c.commitAndRespond(region.Write{Op: region.SetExpiry, RecordClass: class}, func(result region.Result) error {
+		c.responseBody = appendExpiry(appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key), result.Expires)
+		return c.finishJSONResponse(http.StatusOK)
+	})
 }
 
-// parseLineExpiresAndIfMatch sets the expiry and the If-Match condition of the write w from the JSON members of a batch line.
-// The request's headers supply the defaults.
-func (c *httpCall) parseLineExpiresAndIfMatch(w *region.Write, expires, ifMatch []byte) (err error) {
-	if !w.Class().Deletable() {
-		if isPresentAndNotNull(expires) || isPresentAndNotNull(ifMatch) {
-			return problemMalformed.withDetail(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)
-		}
-		return nil
-	}
-	if w.MustExist = c.options.mustExist; w.Op != region.DeleteRecord {
-		w.Expires = c.options.expires
-	}
-	if isPresentAndNotNull(ifMatch) {
-		text, _ := unquoteName(ifMatch)
-		if w.MustExist, err = true, checkIfMatch(`"if_match"`, text); err != nil {
-			return err
-		}
-	}
-	switch text, _ := unquoteName(expires); {
-	case !isPresentAndNotNull(expires):
-	case w.Op == region.DeleteRecord:
-		err = problemMalformed.withDetail(`Leave out "expires": a deletion removes the record at once.`)
-	default:
-		w.Expires, err = parseExpiry(`"expires"`, text)
+// explainMissingRecord returns the error of the write w. It turns region.ErrNotFound, which otherwise means that
+// If-Match has failed, into a 404 if w has no such condition.
+func explainMissingRecord(w *region.Write, err error) error {
+	if w.Op == region.SetExpiry && !w.MustExist && errors.Is(err, region.ErrNotFound) {
+		return problemRecordNotFound.withDetail("Write the record with its expiry: it was deleted, has expired, or has not reached this region.")
 	}
 	return err
+}
+
+// parseLifecycleOp parses a batch operation such as "profile.delete" or "prefs.expire". It returns zeros for any other.
+func parseLifecycleOp(op []byte) (region.Op, region.Class) {
+	text, _ := unquoteName(op)
+	name, verb, _ := strings.Cut(text, ".")
+	switch class := region.ClassNamed(name); {
+	case class.Deletable() && verb == "delete":
+		return region.DeleteRecord, class
+	case class.Deletable() && verb == "expire":
+		return region.SetExpiry, class
+	}
+	return 0, 0
 }
 
 // isPresentAndNotNull reports whether an optional JSON member is present and not null.
 func isPresentAndNotNull(raw []byte) bool { return raw != nil && string(raw) != "null" }
 
-func checkIfMatch(name, value string) error {
-	if value != "*" {
-		return problemMalformed.withDetail("Send %s as *, which means that the record exists, not %.32q: records have no entity tags.", name, value)
+// appendExpiry appends the JSON member "expires", unless the expiry e is empty.
+func appendExpiry(b []byte, e region.Expiry) []byte {
+	if e == "" {
+		return b
 	}
-	return nil
+	return appendJSONString(append(b, `,"expires":`...), formatExpiry(e))
 }
 
 // formatExpiry formats an expiry time for a response, omitting a zero fraction of a second.

@@ -17,6 +17,10 @@ type batchLine struct {
 	result region.Result
 }
 
+func (l *batchLine) isHandle() bool {
+	return l.write.Op == region.ClaimHandle || l.write.Op == region.ReleaseHandle
+}
+
 // parseLine parses and validates one line of the batch.
 func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 	if b.compactBody, l.err = compactJSONLine(b.compactBody[:0], raw); l.err != nil {
@@ -30,21 +34,47 @@ func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 		err = problemTooLarge.withDetail("Send at most %d bytes in such a line.", maxBytes)
 	}
 	if err == nil {
-		expires, match := in.take(batchFieldExpires), in.take(batchFieldIfMatch)
+		expires, ifMatch, ifNoneMatch := in.take(batchFieldExpires), in.take(batchFieldIfMatch), in.take(batchFieldIfNoneMatch)
 		if l.write, err = writeFromBatchLine(in); err == nil {
-			err = b.parseLineExpiresAndIfMatch(&l.write, expires, match)
+			err = b.parseLineOptions(&l.write, expires, ifMatch, ifNoneMatch)
 		}
 	}
 	switch l.err = err; {
 	case b.atomic: // An atomic batch checks data residency and idempotency once, not per line.
-	case l.write.Op == region.ClaimHandle || l.write.Op == region.ReleaseHandle:
-		l.err = problemUnprocessable.withDetail("Send a batch with handles as POST /batch?atomic=true.")
-	case err == nil && b.options.mustExist && !l.write.MustExist:
-		l.err = problemMalformed.withDetail(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
+	case err == nil && b.options.condition.isSet() && !l.write.Class().Deletable():
+		l.err = problemMalformed.withDetail(`Leave out If-Match and If-None-Match, which do not apply to handles and stock, and send "if_match" or "if_none_match" in the lines that need them.`)
 	case err == nil:
-		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.checkKeyResidency(l.write.Key)
+		l.write.Idempotency, l.err = b.lineIdempotency(l.id, raw, &l.write), b.api.checkRecordResidency(region.Ref{Class: l.write.Class(), Key: l.write.Key})
 	}
 	return l
+}
+
+// parseLineOptions sets the expiry and the condition of the write w from the JSON members of its line. The request's
+// headers supply the defaults.
+func (b *batchRequest) parseLineOptions(w *region.Write, expires, ifMatch, ifNoneMatch []byte) (err error) {
+	var own recordOptions
+	if isPresentAndNotNull(expires) {
+		own.expiry, err = parseExpiryMember(expires)
+	}
+	if isPresentAndNotNull(ifMatch) {
+		err = cmp.Or(err, own.condition.parse(unquote(ifMatch), false))
+	}
+	if isPresentAndNotNull(ifNoneMatch) {
+		err = cmp.Or(err, own.condition.parse(unquote(ifNoneMatch), true))
+	}
+	if !w.Class().Deletable() {
+		if own.hasExpiryOrCondition() {
+			return problemMalformed.withDetail(`Leave out "expires", "if_match" and "if_none_match": a handle is held until its claimant releases it, and a stock does not expire.`)
+		}
+		return err
+	}
+	if w.Op != region.DeleteRecord {
+		own.expiry = cmp.Or(own.expiry, b.options.expiry)
+	}
+	if !own.condition.isSet() {
+		own.condition = b.options.condition
+	}
+	return cmp.Or(err, own.applyTo(w))
 }
 
 // compactJSONLine validates one NDJSON line, and appends it to dst without white space.
@@ -78,7 +108,7 @@ func (b *batchRequest) lineIdempotency(id string, raw []byte, w *region.Write) r
 	if id == "" {
 		id = strconv.Itoa(b.parsedLineCount)
 	}
-	return region.Idempotency{Key: b.options.idempotency.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Flags: region.RequestFlagsOf(w.Expires, w.MustExist)}
+	return region.Idempotency{Key: b.options.idempotency.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Flags: w.RequestFlags()}
 }
 
 // writeFromBatchLine builds a write from the JSON members of a batch line.
@@ -96,4 +126,48 @@ func writeFromBatchLine(in rawJSONFields) (region.Write, error) {
 		err = cmp.Or(checkKey(region.NormalizeHandleName(w.Key)), err)
 	}
 	return w, cmp.Or(checkKey(w.Key), err)
+}
+
+// appendResult appends the result of the batch line l to the response. The version vector in that result includes the
+// writes of all earlier lines too.
+func (b *batchRequest) appendResult(l *batchLine) {
+	out := append(b.responseBody, '{')
+	if l.err != nil {
+		out = b.appendProblem(out, b.asProblem(l.err))
+	} else {
+		out = strconv.AppendInt(append(out, `"status":`...), int64(successStatus(l.result.Outcome)), 10)
+	}
+	if l.id != "" {
+		out = appendJSONString(append(out, `,"id":`...), l.id)
+	}
+	if l.err == nil {
+		out = b.appendWriteResult(out, l)
+		if l.result.Replayed {
+			out = append(out, `,"replayed":true`...)
+		}
+	}
+	if shown := b.responseVector.vector; !shown.Covers(l.result.Vector) {
+		shown = shown.Clone()
+		shown.Join(l.result.Vector)
+		b.setResponseVector(shown)
+	}
+	if l.err == nil || b.responseVector.headerValue != "" {
+		out = b.appendVersionVector(out)
+	}
+	b.responseBody = append(out, '}', '\n')
+}
+
+// appendWriteResult appends the JSON members that are specific to the operation of a successful line.
+func (b *batchRequest) appendWriteResult(out []byte, l *batchLine) []byte {
+	switch class := l.write.Op.Class(); {
+	case class == region.Counter:
+		return appendCounterValue(append(out, `,"value":`...), l.result.Value)
+	case class == region.Stock:
+		return appendStockLevel(out, region.ParseStockLevel(l.result.Value))
+	case class == region.Tags:
+		return strconv.AppendBool(append(out, `,"changed":`...), l.result.Changed)
+	case class == region.Handle && !b.atomic:
+		return b.appendHandle(append(out, ','), l.write.Key, l.result.Value)
+	}
+	return appendETag(out, l.result.ETag)
 }

@@ -55,19 +55,32 @@ func ParseListQuery(class region.Class, raw string) (r region.Range, err error) 
 	if err = cmp.Or(err, checkListParameters(query)); err != nil {
 		return r, err
 	}
-	order := strings.ToLower(cmp.Or(query.Get("order"), "asc"))
-	if order != "asc" && order != "desc" {
-		return r, problemMalformed.withDetail("Use ?order=asc, the default, or ?order=desc.")
+	descending, err := parseOrder(query.Get("order"))
+	if err != nil {
+		return r, err
 	}
 	limit, err := strconv.Atoi(cmp.Or(query.Get("limit"), defaultPageSize))
 	if err != nil || limit < 1 || limit > maxRecordsPerResponse {
 		return r, problemMalformed.withDetail("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecordsPerResponse)
 	}
-	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: order == "desc", Limit: limit}
+	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: descending, Limit: limit}
 	if class == region.Handle {
 		r.Prefix = region.NormalizeHandleName(r.Prefix)
 	}
+	if text := query.Get("tags"); text != "" {
+		n, err := strconv.Atoi(text)
+		if r.TagLimit = &n; err != nil || n < 0 || n > maxTagsPerPage || class != region.Tags {
+			return r, problemMalformed.withDetail("Use ?tags= only in GET /tags, with the number of tags to show of each set: 0 to %d.", maxTagsPerPage)
+		}
+	}
 	return r, nil
+}
+
+func parseOrder(order string) (descending bool, err error) {
+	if order = strings.ToLower(order); order != "" && order != "asc" && order != "desc" {
+		return false, problemMalformed.withDetail("Use the order asc, the default, or desc.")
+	}
+	return order == "desc", nil
 }
 
 // checkListParameters rejects unknown and repeated parameters. If ?next= were ignored, for example, a client would get
@@ -75,8 +88,8 @@ func ParseListQuery(class region.Class, raw string) (r region.Range, err error) 
 func checkListParameters(query url.Values) error {
 	for name, values := range query {
 		switch {
-		case !slices.Contains([]string{"prefix", "after", "limit", "order", "_"}, name):
-			return problemMalformed.withDetail("A list has the parameters prefix, after, limit and order, not %.32q.", name)
+		case !slices.Contains([]string{"prefix", "after", "limit", "order", "tags", "_"}, name):
+			return problemMalformed.withDetail("A list has the parameters prefix, after, limit, order and tags, not %.32q.", name)
 		case len(values) > 1 || values[0] != "" && !isValidName(values[0]):
 			return problemMalformed.withDetail("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxNameBytes)
 		}
@@ -96,7 +109,10 @@ func (c *httpCall) appendPageOfRecords(b []byte, r region.Range, page region.Pag
 		}
 		if c.api.checkRecordResidency(item.Ref) == nil {
 			b = appendJSONString(append(append(b, comma...), `{"key":`...), item.Key)
-			b, comma = append(c.appendRecordJSON(b, &item), '}'), ","
+			if b = c.appendRecordJSON(b, &item); r.TagLimit != nil {
+				b = appendSizeAndNext(b, &item)
+			}
+			b, comma = append(b, '}'), ","
 		}
 	}
 	if b = append(b, ']'); page.Next == "" {

@@ -15,7 +15,7 @@ func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	routes := (&API{cfg: Config{}.withDefaults(), metrics: newMetrics(nil)}).buildRoutes()
 	var got []string
 	for s, r := range routes {
-		path := "/" + s.firstSegment + strings.Repeat("/{}", min(s.segmentCount-1, 1)) + strings.Repeat("/"+s.actionSegment, max(s.segmentCount-2, 0))
+		path := "/" + s.Root + strings.Repeat("/{}", min(s.Parts-1, 1)) + strings.Repeat("/"+s.Verb, max(s.Parts-2, 0))
 		for _, op := range r.operations {
 			got = append(got, op.method+" "+path)
 		}

@@ -17,8 +17,7 @@ type requestOptions struct {
 	ack         ackLevel
 	idempotency region.Idempotency
 
-	expires   region.Expiry
-	mustExist bool
+	recordOptions
 
 	preferMinimalResponse bool // Prefer: return=minimal, which omits the response body of a write
 
@@ -79,7 +78,59 @@ func (c *httpCall) parseOptions(isWrite bool) (err error) {
 			return problemMalformed.withDetail("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
 		}
 	}
-	return c.parseExpiresAndIfMatch()
+	return c.parseRecordHeaders()
+}
+
+// recordOptions are the expiry and the condition of a write, from its headers or from its line of a batch.
+type recordOptions struct {
+	expiry    expiry
+	condition condition
+}
+
+func (o *recordOptions) hasExpiryOrCondition() bool { return o.expiry.isSet() || o.condition.isSet() }
+
+func (o *recordOptions) copyTo(w *region.Write) {
+	w.Expires, w.ExpiresAfter = o.expiry.at, o.expiry.after
+	w.MustExist, w.MustNotExist, w.IfMatch = o.condition.mustExist, o.condition.mustNotExist, o.condition.etags
+}
+
+// applyTo copies the options to w, and returns an error if they do not suit its operation or class.
+func (o *recordOptions) applyTo(w *region.Write) error {
+	o.copyTo(w)
+	switch {
+	case w.Op == region.DeleteRecord && o.expiry.isSet():
+		return problemMalformed.withDetail(`Leave out X-Expires and "expires": a deletion removes the record at once.`)
+	case w.Op == region.SetExpiry && !o.expiry.isSet():
+		return problemMalformed.withDetail(`Send X-Expires or "expires": a duration such as 30m, a time, or never.`)
+	case w.IfMatch != nil && w.Class() != region.Profile && w.Class() != region.Prefs:
+		return problemMalformed.withDetail(`Send If-Match, or "if_match", as *, which means that the record exists: only profiles and prefs have entity tags.`)
+	}
+	return nil
+}
+
+// parseRecordHeaders parses X-Expires, If-Match and If-None-Match of a write. It rejects other conditional headers.
+func (c *httpCall) parseRecordHeaders() (err error) {
+	head := &c.req.Request.Header
+	for name, value := range head.All() {
+		switch {
+		case string(name) == "X-Expires":
+			c.options.expiry, err = parseExpiry("X-Expires", joinWithCommas(head.PeekAll("X-Expires")))
+		case string(name) == "If-Match" && c.options.condition.mustExist: // All values of a repeated header are parsed at once.
+		case string(name) == "If-Match":
+			err = c.options.condition.parse(joinWithCommas(head.PeekAll("If-Match")), false)
+		case string(name) == "If-None-Match" && len(value) > 0:
+			err = c.options.condition.parse(string(value), true)
+		case isConditionalHeader(name, value):
+			err = problemMalformed.withDetail("Leave out %.32s: the conditions of a write are If-Match and If-None-Match.", name)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if c.op.runsInOwnerRegion && c.options.hasExpiryOrCondition() {
+		return problemMalformed.withDetail("Leave out X-Expires, If-Match and If-None-Match: only a free handle can be claimed, and it is held until its claimant releases it.")
+	}
+	return nil
 }
 
 // joinWithCommas joins the values of a repeated header or parameter with commas.

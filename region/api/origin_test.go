@@ -33,7 +33,7 @@ func sharing(resp *http.Response) []string {
 	return slices.Concat(resp.Header["Access-Control-Allow-Origin"], vary, resp.Header["Access-Control-Expose-Headers"])
 }
 
-var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
+var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To, ETag, X-Changed"}
 
 func TestOrigins_PagesMayWriteAndReadResponses(t *testing.T) {
 	base, _ := shared(t)
@@ -81,14 +81,14 @@ func TestOrigins_Preflight(t *testing.T) {
 	base, _ := shared(t)
 	for path, methods := range map[string]string{
 		"/profile/a": "GET, HEAD, PUT, DELETE", "/counter/a/incr": "POST", "/batch": "POST", "/handle/a": "GET, HEAD, PUT, DELETE",
-		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then reports why not
+		"/profile/a/b": "GET, HEAD, PUT, DELETE", "/nowhere": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then reports why not
 	} {
 		resp, body, err := try(t.Context(), base, "OPTIONS "+path, "", "Origin", site, "Access-Control-Request-Method", "PUT", "Access-Control-Request-Headers", "content-type")
 		if err != nil || resp.StatusCode != 204 || body != "" || !slices.Equal(sharing(resp), open) {
 			t.Errorf("%s: got %+v %s, %v", path, resp, body, err)
 		}
 		for name, want := range map[string]string{
-			"Methods": methods, "Headers": "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate", "Max-Age": "7200",
+			"Methods": methods, "Headers": "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, If-None-Match, Last-Event-ID, traceparent, tracestate", "Max-Age": "7200",
 		} {
 			if name != "Max-Age" {
 				name = "Allow-" + name
@@ -109,12 +109,12 @@ func TestOrigins_Preflight(t *testing.T) {
 	}
 }
 
-// A client that has not encoded a / as %2F gets a hint.
-func TestRoute_HintsAtASlashInAKey(t *testing.T) {
+// A client that posts without a known verb gets a hint.
+func TestRoute_HintsAtAMissingVerb(t *testing.T) {
 	base, _ := shared(t)
-	for do, want := range map[string]bool{"PUT /profile/a/b": true, "GET /tags/a/b/c": true, "POST /counter/a/b/incr": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /log": false} {
+	for do, want := range map[string]bool{"POST /tags/a/b/c": true, "POST /stock/a/expire": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /log": false} {
 		resp, body := ask(t, base, do, "")
-		if resp.StatusCode != 404 || strings.Contains(body, "write a / within a key as %2F") != want {
+		if resp.StatusCode != 404 || strings.Contains(body, "ends with a verb") != want {
 			t.Errorf("%s: got %s", do, body)
 		}
 	}

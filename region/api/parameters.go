@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxQueryParameters is the maximum number of query parameters that checkQuery accepts in a request.
+// maxQueryParameters is the maximum number of query parameters that checkQuery accepts in a request, besides ?has=.
 const maxQueryParameters = 100
 
 // CheckRouterRequest rejects unsupported query parameters and If-* headers in a request that a router serves itself.
@@ -41,17 +41,19 @@ func allowedQueryParameters(method, root, rest string) []string {
 		return []string{"claimant"}
 	case root == "handle" && method != http.MethodPut:
 		return []string{"consistency"}
+	case root == "tags" && method == http.MethodGet:
+		return []string{"limit", "after", "order", "has"}
 	case root == "batch":
 		return []string{"atomic"}
 	case root == "digest":
 		return []string{"class", "bucket"}
 	case root == "conflicts" && rest == "":
-		return []string{"limit", "before"}
+		return []string{"limit", "before", "class", "key", "prefix"}
 	case root == "log":
 		return []string{"from", "gap"}
 	case root == "snapshot":
 		return []string{"for"}
-	case root == "reserve", root == "settle", root == "give":
+	case root == "claim", root == "reserve", root == "settle", root == "give":
 		return []string{"to"}
 	case root == "console" && rest == "events":
 		return []string{"follow"}
@@ -75,7 +77,7 @@ func checkQuery(method, uri string, isWrite bool) error {
 		return problemMalformed.withDetail("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
 	case root == "release", root == "freeze":
 		return problemMalformed.withDetail("Send no query: this route takes none, and has no dry run.")
-	case strings.Count(query, "&") >= maxQueryParameters:
+	case strings.Count(query, "&")-min(strings.Count(query, "has="), maxTestedTags) >= maxQueryParameters:
 		return problemMalformed.withDetail("Send at most %d query parameters.", maxQueryParameters)
 	}
 	takes, seen := allowedQueryParameters(method, root, rest), map[string]string{}
@@ -88,12 +90,12 @@ func checkQuery(method, uri string, isWrite bool) error {
 			continue
 		}
 		if slices.Contains(takes, name) {
-			if first, again := seen[name]; again && first != value {
+			if first, again := seen[name]; again && first != value && name != "has" {
 				return problemMalformed.withDetail("Send ?%s= once.", name)
 			}
 			seen[name] = value
 		} else if advice := unknownParameterHint(name, isWrite); advice != "" {
-			return problemMalformed.withDetail("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
+			return problemMalformed.withDetail("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, ", "), "none"), advice)
 		} else if i := strings.LastIndexAny(value, "?;"); isWrite && i >= 0 && unknownParameterHint(strings.SplitN(value[i+1:], "=", 2)[0], isWrite) != "" {
 			return problemMalformed.withDetail("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
 		} else if isWrite && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
@@ -121,7 +123,7 @@ func unknownParameterHint(name string, isWrite bool) string {
 	switch {
 	case strings.Contains(name, "dryrun"), isLikelyMisspelling(name, "dry", "dryrun"), isWrite && isLikelyMisspelling(name, "noop whatif pretend preview simulate", "validateonly"):
 		return "It has no dry run, and nothing was done."
-	case isLikelyMisspelling(name, "from gap for to next atom follow", "prefix after limit order class bucket before", "atomic consistency"):
+	case isLikelyMisspelling(name, "from gap for to next atom follow has", "prefix after limit order class bucket before", "atomic consistency"):
 		return "Correct the name, or leave it out."
 	case isLikelyMisspelling(name, "id key op by tag at seen", "value delete insert", "claimant prefixes"):
 		return "Send the arguments of a write in its JSON body."

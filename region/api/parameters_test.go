@@ -61,8 +61,8 @@ func refusesParameters(t *testing.T, base string) {
 		{"PUT /handle/a", `{"claimant":"a"}`, "claimant=b consistency=eventual", "it takes none"},
 		{"DELETE /handle/a", "", "claimant=a&claimant=b", "once"},
 		{"GET /handle/a", "", "consistancy=eventual", "it takes consistency"},
-		{"GET /tags/a", "", "limit=50 limt=50 consistency=strong dry_run=1", "it takes none"},
-		{"GET /conflicts", "", "prefix=zzz after=us-1", "it takes limit and before"},
+		{"GET /prefs/a", "", "has=a limit=50 limt=50 consistency=strong dry_run=1", "it takes none"},
+		{"GET /conflicts", "", "prefx=zzz after=us-1", "it takes limit, before, class"},
 		{"GET /status", "", strings.Repeat("a=1&", 101), "at most 100"},
 		{"POST /erasures", `{"keys":["a"]}`, "dry_run=true _=1", "/erasures/preview"},
 		{"GET /erasures", "", "_=1", "no query"},
@@ -78,11 +78,11 @@ func refusesParameters(t *testing.T, base string) {
 
 func refusesConditions(t *testing.T, base string) {
 	const date, add = "Sat, 01 Jan 2000 00:00:00 GMT", `{"op":"stock.add","key":"a"}`
-	for name, value := range map[string]string{"If-None-Match": "*", "If-Unmodified-Since": date, "If-Modified-Since": date, "If-Range": `"a"`} {
+	for name, value := range map[string]string{"If-None-Match": `"a"`, "If-Unmodified-Since": date, "If-Modified-Since": date, "If-Range": `"a"`} {
 		for do, body := range map[string]string{
 			"PUT /profile/a": "1", "DELETE /prefs/a": "", "PUT /handle/a": `{"claimant":"a"}`, "POST /batch": incrLine, "POST /erasures": `{"keys":["a"]}`,
 		} {
-			gets(t, base, do, body, 400, "Leave out "+name, name, value)
+			gets(t, base, do, body, 400, name, name, value)
 		}
 		responds(t, base, "GET /counter/a", "", 200, `"value":0`, name, value)
 	}

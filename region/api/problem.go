@@ -37,6 +37,8 @@ var (
 	problemRequestTimeout          = problemType{408, "too-slow", "The request did not arrive in time"}
 	problemWrongRegion             = problemType{412, "other-region", "The request is for another region"}
 	problemRecordGone              = problemType{412, "gone", "The record does not exist"}
+	problemRecordExists            = problemType{412, "exists", "The record exists already"}
+	problemRecordChanged           = problemType{412, "changed", "The record has changed"}
 	problemTooLarge                = problemType{413, "too-large", "The request is too large"}
 	problemContentType             = problemType{415, "wrong-type", "The content type is not JSON"}
 	problemBadEncoding             = problemType{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
@@ -79,6 +81,8 @@ type problem struct {
 	batchLineOrErasureID         string
 	pinnedPrefix, homeRegion     string  // for a key pinned to another region: the pinned prefix, and that region
 	currentText                  *string // current text, reported when an edit's base version is too old
+	currentValue                 string  // JSON of a record that If-Match has found changed
+	currentETag                  region.ETag
 }
 
 func (p *problem) Error() string { return p.detail }
@@ -88,7 +92,7 @@ func (c *httpCall) asProblem(err error) *problem {
 	if p := (*problem)(nil); errors.As(err, &p) {
 		return p
 	}
-	if p := cmp.Or(problemForHandleError(err), problemForEditError(err), problemForPinError(err), problemForStockError(err)); p != nil {
+	if p := cmp.Or(problemForHandleError(err), problemForEditError(err), problemForPinError(err), problemForStockError(err), problemForConditionError(err)); p != nil {
 		return p
 	}
 	switch {
@@ -104,8 +108,6 @@ func (c *httpCall) asProblem(err error) *problem {
 		return problemUnavailable.withDetail("Nothing was written: try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrBatchTooLarge):
 		return problemTooLarge.withDetail("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntryBytes>>10-12)
-	case errors.Is(err, region.ErrNotFound):
-		return problemRecordGone.withDetail("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrErased):
 		return problemKeyBeingErased.withDetail("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
@@ -140,6 +142,8 @@ func (c *httpCall) respondError(err error) {
 		c.req.Response.Header.Del("X-Accel-Buffering")
 		c.req.Response.Header.Del("X-Pinned-To")
 	}
+	c.req.Response.Header.Del("ETag")
+	c.req.Response.Header.Del("X-Changed")
 	p := c.asProblem(err)
 	c.problemTypeName = p.name
 	c.api.metrics.errorResponses.WithLabelValues(p.name).Inc()
@@ -180,5 +184,9 @@ func (c *httpCall) appendProblem(b []byte, p *problem) []byte {
 	if p.currentText != nil {
 		b = appendJSONString(append(b, `,"text":`...), *p.currentText)
 	}
-	return b
+	if p.currentValue != "" && c.currentValueBytes < maxCurrentValueBytes {
+		c.currentValueBytes += len(p.currentValue)
+		b = append(append(b, `,"value":`...), p.currentValue...)
+	}
+	return appendETag(b, p.currentETag)
 }

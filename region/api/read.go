@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"net/http"
+	"slices"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -14,7 +15,8 @@ const maxBulkReadBytes = 8 << 20
 // bulkReadLine is one line of POST /read: the record to read, or the line's error.
 type bulkReadLine struct {
 	region.Ref
-	err error
+	tagQuery *region.TagQuery // nil unless the line asks for a part of a set
+	err      error
 }
 
 // serveBulkRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
@@ -23,11 +25,11 @@ func (c *httpCall) serveBulkRead() error {
 	if err != nil {
 		return err
 	}
-	refs, err := c.resolveRecordRefs(lines)
+	refs, tagQueries, err := c.resolveRecordRefs(lines)
 	if err != nil {
 		return err
 	}
-	page, err := c.api.Reader.Read(c.ctx, refs, maxBulkReadBytes)
+	page, err := c.api.Reader.Read(c.ctx, refs, tagQueries, maxBulkReadBytes)
 	if err != nil {
 		return err
 	}
@@ -49,8 +51,8 @@ func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 		if len(lines) == maxRecordsPerResponse {
 			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecordsPerResponse)
 		}
-		ref, err := parseRecordRef(text)
-		lines = append(lines, bulkReadLine{ref, cmp.Or(err, c.api.checkRecordResidency(ref))})
+		ref, tagQuery, err := parseReadLine(text)
+		lines = append(lines, bulkReadLine{ref, tagQuery, cmp.Or(err, c.api.checkRecordResidency(ref))})
 	}
 	if lines == nil {
 		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
@@ -60,45 +62,52 @@ func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 
 // ParseBulkReadLine returns the record that a line of POST /read names. ok is false if the line is invalid.
 func ParseBulkReadLine(text []byte) (ref region.Ref, ok bool) {
-	ref, err := parseRecordRef(text)
+	ref, _, err := parseReadLine(text)
 	return ref, err == nil
 }
 
-func parseRecordRef(text []byte) (ref region.Ref, err error) {
+func parseReadLine(text []byte) (ref region.Ref, tagQuery *region.TagQuery, err error) {
 	doc, err := compactJSONLine(nil, text)
 	if err != nil {
-		return ref, err
+		return ref, nil, err
 	}
-	in, err := parseObject(doc, "class", "key")
+	in, err := parseObject(doc, "class", "key", "limit", "after", "order", "has")
 	if err != nil {
-		return ref, err
+		return ref, nil, err
 	}
 	class, _ := unquoteName(in[0])
 	if region.ClassNamed(class) == 0 {
-		return ref, problemUnprocessable.withDetail(`Send "class" as one of %v.`, region.Classes())
+		return ref, nil, problemUnprocessable.withDetail(`Send "class" as one of %v.`, region.Classes())
 	}
 	key, _ := unquoteName(in[1])
 	if err := checkKey(key); err != nil {
-		return ref, err
+		return ref, nil, err
 	}
-	return region.Ref{Class: region.ClassNamed(class), Key: key}, nil
+	if ref = (region.Ref{Class: region.ClassNamed(class), Key: key}); slices.ContainsFunc(in[2:], isPresentAndNotNull) {
+		tagQuery, err = parseLineTagQuery(ref.Class, doc)
+	}
+	return ref, tagQuery, err
 }
 
 // resolveRecordRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
 // spelling under which the handle is stored.
-func (c *httpCall) resolveRecordRefs(lines []bulkReadLine) (refs []region.Ref, err error) {
+func (c *httpCall) resolveRecordRefs(lines []bulkReadLine) (refs []region.Ref, tagQueries map[int]region.TagQuery, err error) {
+	tagQueries = map[int]region.TagQuery{}
 	for _, l := range lines {
 		if l.err != nil {
 			continue
 		}
 		if l.Class == region.Handle {
 			if l.Key, err = c.api.Handles.StoredSpelling(c.ctx, l.Key); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
+		}
+		if l.tagQuery != nil {
+			tagQueries[len(refs)] = *l.tagQuery
 		}
 		refs = append(refs, l.Ref)
 	}
-	return refs, nil
+	return refs, tagQueries, nil
 }
 
 // encodeReadResults encodes the response body of POST /read, and reports whether it is within maxBulkReadBytes. items has
@@ -136,7 +145,9 @@ func (c *httpCall) appendReadResultLine(b []byte, l bulkReadLine, item *region.I
 		b = appendJSONString(append(b, `,"key":`...), l.Key)
 	}
 	if l.err == nil {
-		b = c.appendRecordJSON(b, item)
+		if b = c.appendRecordJSON(b, item); l.tagQuery != nil {
+			b = appendSizeAndNext(b, item)
+		}
 	}
 	return append(c.appendVersionVectorForClass(b, l.Class), '}', '\n')
 }

@@ -20,6 +20,17 @@ func (c *httpCall) reserveHandles() error {
 	})
 }
 
+// claimHandles serves POST /claim, by which a peer sends the handle lines of a plain batch to their owner.
+func (c *httpCall) claimHandles() error {
+	return servePeerRequest(c, func(claims []handles.Claim) (any, error) {
+		invalid := func(w handles.Claim) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
+		if len(claims) > handles.MaxClaims || slices.ContainsFunc(claims, invalid) {
+			return nil, problemUnprocessable.withDetail("Send up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", handles.MaxClaims, maxNameBytes)
+		}
+		return c.api.Handles.ServeClaims(c.ctx, claims, c.handleAckOptions()), nil
+	})
+}
+
 // settleReservation serves POST /settle, which resolves an in-doubt two-phase commit that this region coordinated. The caller is a
 // region that still has a handle (unique name) reserved for the batch in question.
 func (c *httpCall) settleReservation() error {

@@ -51,23 +51,22 @@ func appendFields(b []byte, fields []region.Field) []byte {
 	return append(b, '}')
 }
 
-// beginJSONResponse starts the response body with {"<name>":"<key>","<member>": and leaves the value to the caller.
-func (c *httpCall) beginJSONResponse(name, member string) {
-	c.responseBody = append(append(append(c.responseBody[:0], `{"`...), name...), `":`...)
-	c.responseBody = appendJSONString(c.responseBody, c.key)
+// beginJSONResponse starts the response body with {"key":"<key>","<member>": and leaves the value to the caller.
+func (c *httpCall) beginJSONResponse(member string) {
+	c.responseBody = appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key)
 	c.responseBody = append(append(append(c.responseBody, `,"`...), member...), `":`...)
 }
 
 // respondValue responds with the key and its value. text must be JSON.
 func (c *httpCall) respondValue(text string) error {
-	c.beginJSONResponse("key", "value")
+	c.beginJSONResponse("value")
 	c.responseBody = append(c.responseBody, text...)
 	return c.finishJSONResponse(http.StatusOK)
 }
 
 // respondCounterValue responds with a counter's value.
 func (c *httpCall) respondCounterValue(value string) error {
-	c.beginJSONResponse("key", "value")
+	c.beginJSONResponse("value")
 	c.responseBody = appendCounterValue(c.responseBody, value)
 	return c.finishJSONResponse(http.StatusOK)
 }

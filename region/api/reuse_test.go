@@ -32,7 +32,7 @@ func (h *hoarder) DoAll(ctx context.Context, ws []region.Write) ([]region.Result
 	return h.Region.DoAll(ctx, ws)
 }
 
-func (h *hoarder) Profile(ctx context.Context, key string) (string, bool, error) {
+func (h *hoarder) Profile(ctx context.Context, key string) (string, region.ETag, bool, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.reads = append(h.reads, key)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -11,16 +12,9 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/region"
 )
-
-// routeKey identifies a route of the form /root, /root/{key} or /root/{key}/action. Paths are neither cleaned nor
-// redirected, because a key may be any text.
-type routeKey struct {
-	firstSegment  string
-	segmentCount  int
-	actionSegment string
-}
 
 // resource holds the operations of one path pattern.
 type resource struct {
@@ -86,6 +80,7 @@ func (a *API) routesIndependentOfDataClass() []route {
 		{"POST", "/freeze", kindWrite, (*httpCall).freezeEscrowAccount},
 		{"GET", "/log/{region}", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getLog)},
 		{"GET", "/snapshot", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getSnapshot)},
+		{"POST", "/claim", kindPeerRequest, (*httpCall).claimHandles},
 		{"POST", "/reserve", kindPeerRequest, (*httpCall).reserveHandles},
 		{"POST", "/settle", kindPeerRequest, (*httpCall).settleReservation},
 		{"POST", "/give", kindPeerRequest, (*httpCall).transferStock},
@@ -98,14 +93,14 @@ func (a *API) routesIndependentOfDataClass() []route {
 	}
 }
 
-func (a *API) buildRoutes() map[routeKey]*resource {
-	routes := map[routeKey]*resource{}
+func (a *API) buildRoutes() map[recordpath.Route]*resource {
+	routes := map[recordpath.Route]*resource{}
 	for _, o := range slices.Concat(singleRecordRoutes(), routesForDeletion(), routesForListing(), a.routesIndependentOfDataClass()) {
-		s, _ := splitPath(o.path)
+		s := recordpath.Parse(o.method, o.path).Route
 		if routes[s] == nil {
-			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responsesByStatusClass: a.metrics.responseCounters(strings.TrimSuffix(s.firstSegment+"."+s.actionSegment, "."))}
+			routes[s] = &resource{pattern: o.path, hasPinnableKey: strings.Contains(o.path, "{key}"), responsesByStatusClass: a.metrics.responseCounters(strings.TrimSuffix(s.Root+"."+s.Verb, "."))}
 		}
-		routes[s].add(&operation{o.method, o.kind, o.handler, a.metrics.latencyHistogramFor(s.firstSegment, o.kind), o.path == "/handle/{name}"})
+		routes[s].add(&operation{o.method, o.kind, o.handler, a.metrics.latencyHistogramFor(s.Root, o.kind), o.path == "/handle/{name}"})
 	}
 	return routes
 }
@@ -141,14 +136,14 @@ func (c *httpCall) authorizeAndRoute() error {
 	var path string
 	c.uri, path = httpserver.ParseRequestTarget(string(c.req.Request.Header.RequestURI()))
 	if c.api.allowedOrigins().IsPreflight(c.req) {
-		_ = c.matchRoute(path) // Called only to set the Allow header.
+		_ = c.matchRoute(string(c.req.Request.Header.Peek("Access-Control-Request-Method")), path) // Called only to set the Allow header.
 		c.op = &operation{handler: func(c *httpCall) error { httpserver.AllowPreflight(c.req); return nil }}
 		return nil
 	}
 	if err := c.authorize(path); err != nil {
 		return err
 	}
-	err := c.matchRoute(path)
+	err := c.matchRoute(c.method(), path)
 	c.beginTrace()
 	if err == nil && len(c.uri) > len(path) {
 		err = checkQuery(c.op.method, c.uri, c.op.kind >= kindBatch)
@@ -156,25 +151,30 @@ func (c *httpCall) authorizeAndRoute() error {
 	return err
 }
 
-func (c *httpCall) matchRoute(path string) (err error) {
-	s, key := splitPath(path)
-	found, ok := c.api.routes[s]
+func (c *httpCall) matchRoute(method, path string) (err error) {
+	s := recordpath.Parse(method, path)
+	found, ok := c.api.routes[s.Route]
 	if !ok {
-		return problemNoRoute.withDetail("No route %s %.100q: %s.", c.method(), path, c.api.noRouteHint(s))
+		return problemNoRoute.withDetail("No route %s %.100q: %s.", c.method(), path, noRouteHint(s.Route))
 	}
 	c.resource = found
 	if c.op = found.findOperation(c.req.Method()); c.op == nil {
 		c.req.Response.Header.Set("Allow", found.allowHeader)
 		return problemWrongMethod.withDetail("Use %s here, not %.20q.", found.allowHeader, c.method())
 	}
-	if s.segmentCount == 1 {
+	if s.Parts == 1 {
 		return nil
 	}
-	if c.key, err = url.PathUnescape(key); err != nil {
+	if c.key, err = s.Key(); errors.Is(err, recordpath.ErrSegment) {
+		return problemBadKey.withDetail("Remove the empty, . or .. segment from the path, or write each / of the key as %%2F.")
+	} else if err != nil {
 		return problemMalformed.withDetail("The path is not percent-encoded: write %% as %%25.")
 	}
-	if c.key == "" && s.segmentCount == 2 && c.req.IsGet() && region.ClassNamed(s.firstSegment) != 0 {
-		return problemBadKey.withDetail("Name a key, or list records with GET /%s, without the last slash.", s.firstSegment)
+	if s.HasSlash() { // Both spellings are one request under an idempotency key, and an older owner of a handle needs %2F.
+		c.uri = strings.Replace(c.uri, s.Root+"/"+s.EscapedKey, s.Root+"/"+strings.ReplaceAll(s.EscapedKey, "/", "%2F"), 1)
+	}
+	if c.key == "" && s.Parts == 2 && c.req.IsGet() && region.ClassNamed(s.Root) != 0 {
+		return problemBadKey.withDetail("Name a key, or list records with GET /%s, without the last slash.", s.Root)
 	}
 	if err = checkKey(c.key); err == nil && found.hasPinnableKey {
 		err = c.api.checkKeyResidency(c.key)
@@ -193,28 +193,11 @@ func (r *resource) findOperation(method []byte) *operation {
 }
 
 // noRouteHint returns advice for a path that matches no route.
-func (a *API) noRouteHint(s routeKey) string {
-	if s.segmentCount == 3 && a.routes[routeKey{firstSegment: s.firstSegment, segmentCount: 2}] != nil {
-		return "write a / within a key as %2F"
+func noRouteHint(s recordpath.Route) string {
+	if region.ClassNamed(s.Root) != 0 {
+		return "a POST ends with a verb that the class has, as in /counter/{key}/incr"
 	}
 	return "see the routes in the manual"
-}
-
-// splitPath splits /root/key/action into its routeKey and the still percent-encoded record key. A path with more
-// segments matches no route.
-func splitPath(path string) (routeKey, string) {
-	root, rest, more := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	if !more {
-		return routeKey{firstSegment: root, segmentCount: 1}, ""
-	}
-	if path == "/erasures/preview" { // Do not mistake "preview" for the {id} of /erasures/{id}.
-		return routeKey{firstSegment: path[1:], segmentCount: 1}, ""
-	}
-	key, action, more := strings.Cut(rest, "/")
-	if !more {
-		return routeKey{firstSegment: root, segmentCount: 2}, key
-	}
-	return routeKey{firstSegment: root, segmentCount: 3, actionSegment: action}, key
 }
 
 // withParsedQuery returns a handler that parses the request's query and passes it to handle.

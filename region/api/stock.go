@@ -49,8 +49,8 @@ func appendStockLevel(b []byte, l region.StockLevel) []byte {
 
 // changeStock adds, sells or unfreezes units of a stock, depending on op. The request body gives the quantity.
 func (c *httpCall) changeStock(op region.Op) (err error) {
-	if c.options.expires != "" || c.options.mustExist {
-		return problemMalformed.withDetail("Leave out X-Expires and If-Match: a stock does not expire.")
+	if c.options.hasExpiryOrCondition() {
+		return problemMalformed.withDetail("Leave out X-Expires, If-Match and If-None-Match: a stock does not expire, and takes no condition.")
 	}
 	w := region.Write{Op: op, Key: c.key}
 	if w.Amount, err = c.readStockQuantity(op); err != nil {
@@ -118,8 +118,8 @@ func (c *httpCall) releaseFrozenStock() error {
 // freezeEscrowAccount serves POST /freeze. It blocks all sales from this region's current share of the stock (its escrow account),
 // and opens a new, empty account.
 func (c *httpCall) freezeEscrowAccount() error {
-	if c.options.expires != "" || c.options.mustExist || c.hasBody() {
-		return problemMalformed.withDetail("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
+	if c.options.hasExpiryOrCondition() || c.hasBody() {
+		return problemMalformed.withDetail("Send no body, X-Expires, If-Match or If-None-Match: this route freezes the region's share of every stock.")
 	}
 	account, err := c.api.FreezeEscrow(c.ctx)
 	if err != nil {

@@ -19,7 +19,7 @@ func (c *httpCall) getText() error {
 	if err != nil {
 		return err
 	}
-	c.beginJSONResponse("key", "text")
+	c.beginJSONResponse("text")
 	c.responseBody = appendJSONString(c.responseBody, value)
 	c.responseBody = append(c.appendUnshortenedVector(c.responseBody), '}')
 	c.send(http.StatusOK, contentJSON)
@@ -119,8 +119,7 @@ func parseSplice(at, deleteCount, insert, baseVersion []byte) (w region.Write, e
 		}
 	}
 	if baseVersion != nil {
-		vector, _ := jsontext.AppendUnquote(nil, baseVersion)
-		if w.BaseVersion, err = crdt.ParseVector(string(vector)); err != nil {
+		if w.BaseVersion, err = crdt.ParseVector(unquote(baseVersion)); err != nil {
 			return w, problemUnprocessable.withDetail(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
 		}
 	}

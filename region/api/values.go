@@ -9,12 +9,19 @@ import (
 )
 
 func (c *httpCall) getProfile() error {
-	value, err := readUnlessExpired(c, region.Profile, func() (string, bool, error) { return c.api.Reader.Profile(c.ctx, c.key) })
+	var etag region.ETag
+	value, err := readUnlessExpired(c, region.Profile, func() (value string, exists bool, err error) {
+		value, etag, exists, err = c.api.Reader.Profile(c.ctx, c.key)
+		return value, exists, err
+	})
 	if err != nil {
 		return err
 	}
 	if value == "" { // Valid JSON is never empty, so the profile is absent.
 		return c.notFoundProblem(region.Ref{Class: region.Profile, Key: c.key})
+	}
+	if c.setETagHeader(etag); c.respondIfNotModified(etag) {
+		return nil
 	}
 	return c.respondValue(value)
 }
@@ -58,30 +65,6 @@ func (c *httpCall) addToCounter(sign int64) (err error) {
 	})
 }
 
-func (c *httpCall) changeTags(op region.Op) error {
-	tag, err := c.parseNameFromBody("tag")
-	if err != nil {
-		return err
-	}
-	return c.commitAndRespond(region.Write{Op: op, Member: tag}, func(region.Result) error {
-		return c.wrapReadAfterWriteError(c.getTags())
-	})
-}
-
-// getTags responds with the record's current tags.
-func (c *httpCall) getTags() error {
-	tags, err := readUnlessExpired(c, region.Tags, func() ([]string, bool, error) {
-		tags, err := c.api.Reader.Tags(c.ctx, c.key)
-		return tags, len(tags) > 0, err
-	})
-	if err != nil {
-		return err
-	}
-	c.beginJSONResponse("key", "tags")
-	c.responseBody = appendTags(c.responseBody, tags)
-	return c.finishJSONResponse(http.StatusOK)
-}
-
 func (c *httpCall) getPrefs() error { return c.respondPrefs(true) }
 
 func (c *httpCall) patchPrefs() (err error) {
@@ -106,20 +89,23 @@ func (c *httpCall) changePrefs(fields []region.Field) error {
 	})
 }
 
-// respondPrefs responds with the current fields of a preferences record. A missing record yields an empty object,
-// unless mustExist is set.
-func (c *httpCall) respondPrefs(mustExist bool) error {
+// respondPrefs responds with the current fields of a preferences record. After a write, a missing record yields an empty
+// object, and the entity tag is that of the fields shown, which may include later writes.
+func (c *httpCall) respondPrefs(isRead bool) error {
 	item, err := readUnlessExpired(c, region.Prefs, func() (item region.Item, exists bool, err error) {
-		item.Members, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
+		item.Members, item.ETag, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
 		return item, item.Exists, err
 	})
 	if err != nil {
 		return err
 	}
-	if !item.Exists && mustExist {
+	if !item.Exists && isRead {
 		return c.notFoundProblem(region.Ref{Class: region.Prefs, Key: c.key})
 	}
-	c.beginJSONResponse("key", "value")
+	if c.setETagHeader(item.ETag); isRead && c.respondIfNotModified(item.ETag) {
+		return nil
+	}
+	c.beginJSONResponse("value")
 	c.responseBody = appendFields(c.responseBody, item.Members)
 	return c.finishJSONResponse(http.StatusOK)
 }

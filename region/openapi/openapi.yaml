@@ -15,7 +15,7 @@ info:
     After status 4xx or 503 nothing was written. After 504 the outcome is unknown: the write may have taken effect.
 
     A query parameter that a route does not take gets 400 if it resembles a name of this interface or `dry_run`, or if a write has it
-    without a value. Most routes ignore others, such as cache busters. A write with a condition other than `If-Match: *` gets 400.
+    without a value. Most routes ignore others, such as cache busters. A write with a condition other than `If-Match` and `If-None-Match: *` gets 400.
 
     HEAD works wherever GET does. An unknown path gets 404 `no-route`, and a method that a route does
     not support gets 405 `wrong-method`, with the header `Allow`. Input that is not valid HTTP gets a
@@ -51,8 +51,11 @@ paths:
       operationId: getProfile
       tags: [data]
       summary: Read a profile.
+      parameters:
+        - $ref: '#/components/parameters/KnownETags'
       responses:
         '200': {$ref: '#/components/responses/Profile'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -72,6 +75,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
@@ -104,6 +108,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
@@ -111,6 +116,42 @@ paths:
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /profile/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
+      - $ref: '#/components/parameters/Expires'
+    post:
+      operationId: expireProfile
+      tags: [data]
+      summary: Set or remove the expiry of a profile, without writing a value.
+      requestBody: {$ref: '#/components/requestBodies/Expiry'}
+      responses:
+        '200': {$ref: '#/components/responses/ExpirySet'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -151,6 +192,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
@@ -178,6 +220,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
       - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
       - $ref: '#/components/parameters/Expires'
     post:
       operationId: incrementCounter
@@ -212,6 +255,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
       - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
       - $ref: '#/components/parameters/Expires'
     post:
       operationId: decrementCounter
@@ -235,6 +279,42 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /counter/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
+      - $ref: '#/components/parameters/Expires'
+    post:
+      operationId: expireCounter
+      tags: [data]
+      summary: Set or remove the expiry of a counter, without writing a value.
+      requestBody: {$ref: '#/components/requestBodies/Expiry'}
+      responses:
+        '200': {$ref: '#/components/responses/ExpirySet'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /tags/{key}:
     parameters:
       - $ref: '#/components/parameters/Key'
@@ -246,6 +326,22 @@ paths:
       operationId: getTags
       tags: [data]
       summary: Read a set of tags. A set that was never written is empty.
+      description: Without a query, the response has the whole set. With any of these parameters it has a part of the set, and `size`. They need `X-Format` 8.
+      parameters:
+        - name: limit
+          in: query
+          schema: {$ref: '#/components/schemas/TagLimit'}
+        - name: after
+          in: query
+          description: Only tags after this one. Send the `next` of the previous page.
+          schema: {type: string, maxLength: 256}
+        - name: order
+          in: query
+          description: The sort order, by default ascending. Tags are compared bytewise.
+          schema: {type: string, enum: [asc, desc]}
+        - name: has
+          in: query
+          schema: {$ref: '#/components/schemas/Has'}
       responses:
         '200': {$ref: '#/components/responses/Tags'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -266,6 +362,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
@@ -293,6 +390,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
       - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
       - $ref: '#/components/parameters/Expires'
     post:
       operationId: addTag
@@ -327,6 +425,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
       - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
       - $ref: '#/components/parameters/Expires'
     post:
       operationId: removeTag
@@ -350,6 +449,42 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /tags/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
+      - $ref: '#/components/parameters/Expires'
+    post:
+      operationId: expireTags
+      tags: [data]
+      summary: Set or remove the expiry of a set, without writing a value.
+      requestBody: {$ref: '#/components/requestBodies/Expiry'}
+      responses:
+        '200': {$ref: '#/components/responses/ExpirySet'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /prefs/{key}:
     parameters:
       - $ref: '#/components/parameters/Key'
@@ -361,8 +496,11 @@ paths:
       operationId: getPrefs
       tags: [data]
       summary: Read prefs. An object whose fields were all removed is still there, and empty.
+      parameters:
+        - $ref: '#/components/parameters/KnownETags'
       responses:
         '200': {$ref: '#/components/responses/Prefs'}
+        '304': {$ref: '#/components/responses/NotModified'}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -382,6 +520,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
@@ -418,6 +557,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
@@ -425,6 +565,42 @@ paths:
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /prefs/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
+      - $ref: '#/components/parameters/Expires'
+    post:
+      operationId: expirePrefs
+      tags: [data]
+      summary: Set or remove the expiry of prefs, without writing a value.
+      requestBody: {$ref: '#/components/requestBodies/Expiry'}
+      responses:
+        '200': {$ref: '#/components/responses/ExpirySet'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -465,6 +641,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
       responses:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
@@ -492,6 +669,7 @@ paths:
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
       - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
       - $ref: '#/components/parameters/Expires'
     post:
       operationId: spliceText
@@ -511,6 +689,42 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '409': {$ref: '#/components/responses/Outdated'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /text/{key}/expire:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/IfNoneMatch'
+      - $ref: '#/components/parameters/Expires'
+    post:
+      operationId: expireText
+      tags: [data]
+      summary: Set or remove the expiry of a text, without writing a value.
+      requestBody: {$ref: '#/components/requestBodies/Expiry'}
+      responses:
+        '200': {$ref: '#/components/responses/ExpirySet'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -818,6 +1032,10 @@ paths:
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Order'
+        - name: tags
+          in: query
+          description: Cuts each set to its first tags, and adds its `size`.
+          schema: {type: integer, minimum: 0, maximum: 1000}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
         - $ref: '#/components/parameters/TraceParent'
@@ -1137,8 +1355,8 @@ paths:
         - name: atomic
           in: query
           description: |
-            All lines are written, or none, and become visible together in every region. The limit is 2,000 lines and about 500 KiB, and lines may
-            claim handles. A rejected line fails the batch, and `line` identifies it. Builds whose `X-Format` is below 4 ignore this parameter.
+            All lines are written, or none, and become visible together in every region. The limit is 2,000 lines and about 500 KiB.
+            A rejected line fails the batch, and `line` identifies it. Builds whose `X-Format` is below 4 ignore this parameter.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1148,6 +1366,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
@@ -1197,7 +1416,7 @@ paths:
     get:
       operationId: listErasures
       tags: [data]
-      summary: List up to 20 erasures that are not done. It needs the role operator.
+      summary: List up to 20 erasures that are not done. It needs the role eraser or operator.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1230,7 +1449,7 @@ paths:
     post:
       operationId: orderErasure
       tags: [data]
-      summary: Order all regions to erase records, with their handles, conflicts and log entries. It needs the role operator.
+      summary: Order all regions to erase records, with their handles, conflicts and log entries. It needs the role eraser or operator.
       description: |
         Repeating an order is harmless. An Idempotency-Key is not needed, and delays the end of the erasure until the key expires.
         The problem `not-acknowledged` has the `id` of the order, which is committed in this region.
@@ -1282,7 +1501,7 @@ paths:
     post:
       operationId: previewErasure
       tags: [data]
-      summary: Count what an erasure would match in this region, and erase nothing. It needs the role operator.
+      summary: Count what an erasure would match in this region, and erase nothing. It needs the role eraser or operator.
       description: Build 528b526a responds with 405, and erases nothing either.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
@@ -1326,7 +1545,7 @@ paths:
     get:
       operationId: getErasure
       tags: [data]
-      summary: Get the progress of an erasure. It needs the role operator.
+      summary: Get the progress of an erasure. It needs the role eraser or operator.
       parameters:
         - name: id
           in: path
@@ -1448,8 +1667,20 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
         - name: before
           in: query
-          description: The id of the last conflict on the previous page.
+          description: The id of the last conflict on the previous page, or that page's `next` if it has one.
           schema: {$ref: '#/components/schemas/ConflictID'}
+        - name: class
+          in: query
+          description: Only conflicts of this class.
+          schema: {$ref: '#/components/schemas/Class'}
+        - name: key
+          in: query
+          description: Only conflicts of this key.
+          schema: {type: string, maxLength: 256}
+        - name: prefix
+          in: query
+          description: Only conflicts whose keys begin with this.
+          schema: {type: string, maxLength: 256}
       responses:
         '200':
           description: A page of lost writes.
@@ -1466,6 +1697,7 @@ paths:
                 properties:
                   region: {$ref: '#/components/schemas/Region'}
                   version_vector: {$ref: '#/components/schemas/VersionVector'}
+                  next: {$ref: '#/components/schemas/ConflictID', description: 'A filtered search stopped here after 100,000 conflicts. Send it as `before` to continue.'}
                   conflicts:
                     type: array
                     items: {$ref: '#/components/schemas/Conflict'}
@@ -1497,11 +1729,13 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/IfNoneMatch'
         - $ref: '#/components/parameters/Expires'
       responses:
         '200':
           description: The profile, the prefs or the text, as they are now.
           headers:
+            ETag: {$ref: '#/components/headers/ETag'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Expires: {$ref: '#/components/headers/Expires'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1759,6 +1993,42 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /claim:
+    post:
+      operationId: claimHandles
+      tags: [peers]
+      summary: Ask the owner of handles to claim or release them, each independently.
+      parameters:
+        - name: to
+          in: query
+          description: The destination region. Any other region relays the request.
+          schema: {$ref: '#/components/schemas/Region'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: array, items: {type: object}}
+      responses:
+        '200':
+          description: The response. Package region/handles has its members, and those of the request.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema: {type: array, items: {type: object, additionalProperties: true}}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '422': {$ref: '#/components/responses/Impossible'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
@@ -2235,7 +2505,7 @@ paths:
     get:
       operationId: getConsoleErasures
       tags: [router]
-      summary: Ask each region for `/erasures`. It needs the role operator.
+      summary: Ask each region for `/erasures`. It needs the role eraser or operator.
       responses:
         '200':
           description: The reply of each region.
@@ -2344,7 +2614,7 @@ components:
       name: key
       in: path
       required: true
-      description: The key, percent-encoded. A `/` in it is `%2F`; `.` and `..` are no keys.
+      description: The key, percent-encoded. A `/` in it is `%2F`, though builds with `X-Format` 8 also accept it unescaped. A key cannot be `.` or `..`.
       schema: {$ref: '#/components/schemas/Name'}
     Prefix:
       name: prefix
@@ -2409,9 +2679,21 @@ components:
       name: If-Match
       in: header
       description: |
-        The write is refused with 412 `gone` unless the record exists in this region. In a batch, it is the default for each line.
-        Builds that send no `X-Format` ignore it.
+        The write is refused with 412 `gone` unless the record exists in this region, and with 412 `changed` if it has none of the given entity tags.
+        In a batch, it is the default for each line. Builds that send no `X-Format` ignore it.
       schema: {$ref: '#/components/schemas/IfMatch'}
+    IfNoneMatch:
+      name: If-None-Match
+      in: header
+      description: |
+        The write is refused with 412 `exists` if the record exists in this region. In a batch, it is the default for each line.
+        Builds whose `X-Format` is below 8 may ignore it.
+      schema: {$ref: '#/components/schemas/IfNoneMatch'}
+    KnownETags:
+      name: If-None-Match
+      in: header
+      description: Entity tags, separated by commas, or `*` for any. The response is 304 if the record has one of them.
+      schema: {type: string}
     Expires:
       name: X-Expires
       in: header
@@ -2426,6 +2708,12 @@ components:
       schema: {type: string}
 
   headers:
+    ETag:
+      description: The entity tag of the profile or prefs, in double quotes. If the body has a value, the tag belongs to that value.
+      schema: {type: string, pattern: '^".+"$'}
+    Changed:
+      description: Whether adding or removing the tag changed the members of the set in this region.
+      schema: {type: boolean}
     VersionVector:
       description: The response reflects at least the writes that this vector covers.
       schema: {$ref: '#/components/schemas/VersionVector'}
@@ -2448,7 +2736,7 @@ components:
       description: When the record expires, if it does.
       schema: {$ref: '#/components/schemas/End'}
     Format:
-      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, and from 7 on the current rules of expiry. Older builds send none.
+      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, from 7 on the current rules of expiry, and from 8 on entity tags, `If-None-Match`, pages of sets and durations. Older builds send none.
       schema: {type: integer, minimum: 3}
     RetryAfter:
       description: After how many seconds to try again.
@@ -2456,6 +2744,15 @@ components:
       schema: {type: integer, minimum: 0}
 
   requestBodies:
+    Expiry:
+      description: The new expiry. Without a body, it is taken from `X-Expires`.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            properties:
+              expires: {$ref: '#/components/schemas/Expiry'}
     Amount:
       description: The amount. Without a body it is 1.
       content:
@@ -2492,6 +2789,7 @@ components:
     Profile:
       description: The profile as it is now.
       headers:
+        ETag: {$ref: '#/components/headers/ETag'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2533,6 +2831,7 @@ components:
     Tags:
       description: The tags as they are now.
       headers:
+        X-Changed: {$ref: '#/components/headers/Changed'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2555,6 +2854,7 @@ components:
     Prefs:
       description: The prefs as they are now.
       headers:
+        ETag: {$ref: '#/components/headers/ETag'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2583,6 +2883,26 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Deleted'}
+    NotModified:
+      description: The record has an entity tag that If-None-Match lists.
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+    ExpirySet:
+      description: The expiry is set, or removed.
+      headers:
+        ETag: {$ref: '#/components/headers/ETag'}
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/ExpirySet'}
     Page:
       description: A page of records.
       headers:
@@ -2595,6 +2915,8 @@ components:
     Done:
       description: The write was made, and the client prefers a response without a body.
       headers:
+        X-Changed: {$ref: '#/components/headers/Changed'}
+        ETag: {$ref: '#/components/headers/ETag'}
         Preference-Applied: {$ref: '#/components/headers/PreferenceApplied'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
@@ -2879,7 +3201,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/other-region]}}
     Unmet:
-      description: This is not the region that X-Only-Region names, or the record that If-Match asks for is gone. Nothing was done.
+      description: This is not the region that X-Only-Region names, or the record does not satisfy If-Match or If-None-Match. Nothing was done.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2890,7 +3212,7 @@ components:
           schema:
             allOf:
               - $ref: '#/components/schemas/Problem'
-              - properties: {type: {type: string, enum: [/problems/other-region, /problems/gone]}}
+              - properties: {type: {type: string, enum: [/problems/other-region, /problems/gone, /problems/exists, /problems/changed]}}
     Impossible:
       description: The request is well-formed but invalid.
       headers:
@@ -3036,12 +3358,39 @@ components:
       additionalProperties: {type: integer, minimum: 1}
     IfMatch:
       type: string
-      description: The record must exist.
+      description: With `*`, the record must exist. With up to 100 entity tags, separated by commas, the profile or prefs must have one of them. Quotes and `W/` are optional.
+      minLength: 1
+    IfNoneMatch:
+      type: string
+      description: The record must not exist.
       enum: ['*']
+    ETag:
+      type: string
+      description: The entity tag of a profile or prefs, without quotes. It is equal in all regions that have the same writes of the record.
+    TagLimit:
+      type: integer
+      description: The maximum number of tags in the page, 100 if omitted. With 0, only the size is read.
+      minimum: 0
+      maximum: 1000
+    Has:
+      type: array
+      description: Tags to test for membership, instead of reading a page. The response lists those that are members.
+      maxItems: 100
+      items: {$ref: '#/components/schemas/Name'}
+    SetSize:
+      type: integer
+      description: The number of tags in the whole set. It is present if the request asked for a part of the set.
+      minimum: 0
+    NextTag:
+      type: string
+      description: The `after` of the set's next page. Only the last page has none, and a short or empty page may have one.
+    Changed:
+      type: boolean
+      description: Whether adding or removing the tag changed the members of the set in this region.
     Expiry:
       type: string
-      description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. `never` removes the expiry.
-      examples: ['2026-12-24T00:00:00Z', never]
+      description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. A duration with the units ms, s, m, h or d counts from the commit. `never` removes the expiry.
+      examples: ['2026-12-24T00:00:00Z', 30m, never]
     End:
       type: string
       format: date-time
@@ -3077,6 +3426,8 @@ components:
             - /problems/trimmed
             - /problems/other-region
             - /problems/gone
+            - /problems/exists
+            - /problems/changed
             - /problems/too-large
             - /problems/wrong-type
             - /problems/wrong-encoding
@@ -3105,6 +3456,8 @@ components:
         home: {$ref: '#/components/schemas/Region', description: The region to which the key is pinned.}
         prefix: {type: string, description: The pinned key prefix.}
         text: {type: string, description: The current text.}
+        value: {$ref: '#/components/schemas/Value', description: The current value of a profile or prefs that has changed.}
+        etag: {$ref: '#/components/schemas/ETag'}
         owner: {$ref: '#/components/schemas/Region', description: 'The region that owns the handle, or that releases stock.'}
         claimant: {type: string, description: Who holds the handle.}
         region: {$ref: '#/components/schemas/Region', description: 'The region for whose batch the handle is reserved, or that has the rest of a stock.'}
@@ -3163,6 +3516,9 @@ components:
       properties:
         key: {type: string}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
+        size: {$ref: '#/components/schemas/SetSize'}
+        next: {$ref: '#/components/schemas/NextTag'}
+        changed: {$ref: '#/components/schemas/Changed'}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
     Text:
       type: object
@@ -3211,6 +3567,14 @@ components:
       properties:
         key: {type: string}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
+    ExpirySet:
+      type: object
+      additionalProperties: false
+      required: [key, version_vector]
+      properties:
+        key: {type: string}
+        expires: {$ref: '#/components/schemas/End'}
+        version_vector: {$ref: '#/components/schemas/VersionVector'}
     Handle:
       type: object
       additionalProperties: false
@@ -3243,8 +3607,11 @@ components:
       properties:
         key: {type: string}
         value: {$ref: '#/components/schemas/Value', description: 'The value of a profile, a counter or prefs.'}
+        etag: {$ref: '#/components/schemas/ETag'}
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
+        size: {$ref: '#/components/schemas/SetSize'}
+        next: {$ref: '#/components/schemas/NextTag'}
         text: {type: string}
         expires: {$ref: '#/components/schemas/End'}
         name: {type: string, description: 'The name of a handle. Only handles have name, claimant and owner.'}
@@ -3256,13 +3623,17 @@ components:
         shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
         frozen_in: {$ref: '#/components/schemas/Shares', description: 'The frozen units, by the region whose escrow held them.'}
     ReadLine:
-      description: A record to read.
+      description: A record to read. Only a set takes limit, after, order and has.
       type: object
       additionalProperties: false
       required: [class, key]
       properties:
         class: {$ref: '#/components/schemas/Class'}
         key: {$ref: '#/components/schemas/Name'}
+        limit: {$ref: '#/components/schemas/TagLimit'}
+        after: {type: string, maxLength: 256}
+        order: {type: string, enum: [asc, desc]}
+        has: {$ref: '#/components/schemas/Has'}
     ReadDone:
       description: The response to a line whose record was read.
       type: object
@@ -3273,8 +3644,11 @@ components:
         class: {$ref: '#/components/schemas/Class'}
         key: {type: string}
         value: {$ref: '#/components/schemas/Value', description: 'The value of a profile, a counter or prefs.'}
+        etag: {$ref: '#/components/schemas/ETag'}
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
+        size: {$ref: '#/components/schemas/SetSize'}
+        next: {$ref: '#/components/schemas/NextTag'}
         text: {type: string}
         expires: {$ref: '#/components/schemas/End'}
         name: {type: string, description: 'The name of a handle. Only handles have name, claimant and owner.'}
@@ -3298,6 +3672,7 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             by: {$ref: '#/components/schemas/Amount'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
             expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
@@ -3308,6 +3683,7 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             value: {$ref: '#/components/schemas/Value'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
             expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
@@ -3318,6 +3694,7 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             tag: {$ref: '#/components/schemas/Name'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
             expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
@@ -3328,6 +3705,7 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             value: {$ref: '#/components/schemas/Patch'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
             expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
@@ -3341,6 +3719,7 @@ components:
             insert: {type: string}
             seen: {$ref: '#/components/schemas/VersionVector'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
             expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
@@ -3350,6 +3729,17 @@ components:
             op: {type: string, enum: [profile.delete, counter.delete, tags.delete, prefs.delete, text.delete]}
             key: {$ref: '#/components/schemas/Name'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
+            id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          additionalProperties: false
+          required: [op, key]
+          properties:
+            op: {type: string, enum: [profile.expire, counter.expire, tags.expire, prefs.expire, text.expire]}
+            key: {$ref: '#/components/schemas/Name'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           additionalProperties: false
@@ -3360,7 +3750,7 @@ components:
             by: {$ref: '#/components/schemas/Pieces'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
-          description: Only in an atomic batch. A handle that is put must be free.
+          description: In an atomic batch, a handle that is put must be free.
           additionalProperties: false
           required: [op, key, claimant]
           properties:
@@ -3374,10 +3764,15 @@ components:
       additionalProperties: false
       required: [status, version_vector]
       properties:
-        status: {const: 200}
+        status: {type: integer, minimum: 200, maximum: 201, description: It is 201 for a new claim in a batch that is not atomic.}
         id: {type: string, description: The line's id.}
         value: {type: integer, description: The counter as it is now.}
         exact: {$ref: '#/components/schemas/Exact'}
+        etag: {$ref: '#/components/schemas/ETag'}
+        changed: {$ref: '#/components/schemas/Changed'}
+        name: {type: string, description: 'The name of a handle. Only handles in a batch that is not atomic have name, claimant and owner.'}
+        claimant: {type: [string, 'null']}
+        owner: {$ref: '#/components/schemas/Region'}
         left: {$ref: '#/components/schemas/Left'}
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
@@ -3769,7 +4164,7 @@ components:
         pairs: {type: array, items: {$ref: '#/components/schemas/ConsolePair'}}
         faults: {type: boolean, description: Whether the page can inject faults.}
         load: {type: boolean, description: The page can start load.}
-        role: {type: string, enum: [reader, writer, operator], description: The role of the viewer.}
+        role: {type: string, enum: [reader, writer, eraser, operator], description: The role of the viewer.}
         relay_seconds: {type: number, description: 'How long a region must be unreachable before a third region relays its writes, or 0 if relaying is off.'}
         pins: {type: object, description: The home of each pinned prefix., additionalProperties: {$ref: '#/components/schemas/Region'}}
     ConsoleLoad:
@@ -3789,6 +4184,8 @@ components:
         status: {type: integer}
         seconds: {type: number, description: How long it took.}
         answer: {description: 'The JSON of the response, or a problem with its detail.'}
+        etag: {$ref: '#/components/schemas/ETag'}
+        format: {type: integer, description: The region's X-Format.}
         expires: {type: string, format: date-time, description: When the record expires.}
     ConsolePair:
       type: object

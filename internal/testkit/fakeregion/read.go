@@ -35,10 +35,10 @@ func (r *Region) List(_ context.Context, of region.Range, maxBytes int) (region.
 }
 
 // Read implements api.Reader.
-func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+func (r *Region) Read(_ context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Read(refs, maxBytes, r.vector), r.faults.ReadError
+	return r.rows.Read(refs, tagQueries, maxBytes, r.vector), r.faults.ReadError
 }
 
 // Handle returns the stored state of a handle (unique name), such as its claimant.
@@ -76,8 +76,8 @@ func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (regi
 func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return nil, r.faults.ReadError }
 
 // Conflicts returns no conflicts, because the fake region has no peers.
-func (r *Region) Conflicts(context.Context, int64, int) ([]region.Conflict, error) {
-	return nil, r.faults.ReadError
+func (r *Region) Conflicts(context.Context, region.ConflictFilter, int64, int) ([]region.Conflict, int64, error) {
+	return nil, 0, r.faults.ReadError
 }
 
 // Erasure returns the status of a request to erase personal data. In the fake region, every erasure waits in its first

@@ -4,6 +4,7 @@ package fakeregion
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -90,6 +91,9 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	}, 0, state.HLC)
 	plan.ActiveErasures, plan.EscrowAccounts = r.activeErasures, r.escrowAccounts()
 	result, err := plan.PlanWrite(&w)
+	if _, failed := errors.AsType[*region.ConditionError](err); failed {
+		result.Vector = r.vector
+	}
 	if err != nil || result.Replayed {
 		return result, err
 	}
