@@ -3,6 +3,7 @@ package state_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -109,6 +110,18 @@ func TestIfMatch_SeesEarlierWritesAndMerges(t *testing.T) {
 		w.expect("ok", expire)
 		w.now = w.now.Add(time.Hour)
 		w.expect("gone", expire)
+	}
+}
+
+func TestIfMatch_ATransactionReturnsBoundedValues(t *testing.T) {
+	w, large := newLifecycleWorld(t, 0), writeOf(region.PatchPrefs, "1")
+	large.Fields[0].Value = strings.Repeat("1", 200_000)
+	w.expect("ok", large)
+	_, errs := w.mergeAndDo(w.regions[0], nil, slices.Repeat([]region.Write{ifMatch(large, 0)}, 8)...)
+	for i, err := range errs {
+		if failed, ok := errors.AsType[*region.ConditionError](err); !ok || failed.ETag == 0 || (failed.Value != "") != (i < 6) {
+			t.Errorf("write %d: got %v, want a tag, and a value only for the first six", i, err)
+		}
 	}
 }
 

@@ -90,8 +90,14 @@ func (c *Tx) rememberETag(key string, tag region.ETag) {
 	}
 }
 
-// prefsAsJSON returns the current value of a record in Rows.WholePrefs, or "" if it is too large.
+// maxConditionValueBytesPerTx limits the prefs that one transaction encodes for its failed conditions.
+const maxConditionValueBytesPerTx = 1 << 20
+
+// prefsAsJSON returns the current value of a record in Rows.WholePrefs, or "" if it exceeds a limit.
 func (c *Tx) prefsAsJSON(key string) string {
+	if c.conditionValueBytes >= maxConditionValueBytesPerTx {
+		return ""
+	}
 	members, size, fits := []string{}, 0, true
 	c.forEachField(key, func(name string, r crdt.Register) {
 		if fits && !r.Empty() && !r.Null {
@@ -99,7 +105,7 @@ func (c *Tx) prefsAsJSON(key string) string {
 			fits = r.Value != "" && size <= region.MaxConditionValueBytes
 		}
 	})
-	if !fits {
+	if c.conditionValueBytes += size; !fits {
 		return ""
 	}
 	slices.Sort(members)

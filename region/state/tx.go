@@ -22,6 +22,7 @@ type Tx struct {
 	memberNamesByRecord map[region.Ref][]string      // the sorted names of each record's loaded tags or fields; built lazily
 	readOnlyTexts       map[string]bool              // texts shared with another transaction, which must not be modified
 	droppedTextRows     int                          // the number of rows of deleted texts dropped so far
+	conditionValueBytes int                          // the size of the prefs encoded for failed conditions so far
 	conflictIndex       map[logEntryAndRecordKey]int // indexes into Ledger.Conflicts, so that fields written together share one conflict record
 }
 
