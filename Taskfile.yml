@@ -320,6 +320,13 @@ tasks:
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags expiry -count 1 -timeout 40m -v ./local/expiry {{.CLI_ARGS}}
 
+  test:records:
+    desc: Update one profile from 16 clients, page a set of a million, and claim 100,000 handles in batches; on an idle machine
+    deps: [build]
+    cmds:
+      - '"{{.BIN}}/pangea" postgres'
+      - go test -tags records -count 1 -p 1 -timeout 30m -v -run '^TestUpdate|AtScale' ./client ./node ./region/store {{.CLI_ARGS}}
+
   test:overload:
     desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
     deps: [build]

@@ -160,6 +160,7 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 
 func (w secureWorld) keepsToRoles(t *testing.T) {
 	reader, writer := w.withToken(t, trusttest.Token(t, w.topo, trust.RoleReader)), w.withToken(t, trusttest.Token(t, w.topo, trust.RoleWriter))
+	eraser := w.withToken(t, trusttest.Token(t, w.topo, trust.RoleEraser))
 	browser := visitor{trusttest.AnonymousClientTLS(t, w.topo), []string{"Authorization", "Basic " + base64.StdEncoding.EncodeToString([]byte("ada:"+trusttest.Token(t, w.topo, trust.RoleReader)))}}
 	for i, address := range []string{w.region, w.router} {
 		for _, v := range []visitor{reader, browser, w.as(t, "reader", "ada")} {
@@ -174,9 +175,16 @@ func (w secureWorld) keepsToRoles(t *testing.T) {
 		w.as(t, "writer", "shop").want(t, 200, address, "POST /counter/roles/incr", "")
 		writer.want(t, 200, address, "POST "+atomicBatch, claimLine(handleOf(w.World, "eu", i), "ada")+numbered(1500, `{"op":"tags.add","key":"large","tag":"%0200d"}`))
 		writer.want(t, 200, address, "GET /tags/large", "")
-		for _, route := range []string{"GET /log/us?from=1.1", "GET /snapshot?for=eu", "POST /reserve", "POST /conflicts/us-1/restore", "POST /router/drain/us", "POST /console/faults"} {
+		for _, route := range []string{"GET /log/us?from=1.1", "GET /snapshot?for=eu", "POST /reserve", "POST /claim", "POST /conflicts/us-1/restore", "POST /router/drain/us", "POST /console/faults"} {
 			writer.want(t, 403, address, route, "")
+			eraser.want(t, 403, address, route, "")
 		}
+		writer.want(t, 200, address, "POST /batch", claimLine(handleOf(w.World, "eu", i+2), "ada"))
+		reader.want(t, 200, address, "GET /handle/"+handleOf(w.World, "eu", i+2), "")
+		writer.want(t, 403, address, "POST /erasures", `{"keys":["nobody"]}`)
+		eraser.want(t, 202, address, "POST /erasures", `{"keys":["nobody"]}`)
+		eraser.want(t, 200, address, "GET /erasures", "")
+		eraser.want(t, 200, address, "PUT /profile/by/eraser", "1")
 	}
 	w.withToken(t, trusttest.Token(t, w.topo, trust.RoleOperator)).want(t, 200, w.router, "DELETE /router/drain/us", "")
 	w.as(t, "visitor", "eve").want(t, 403, w.region, "GET /counter/a", "")

@@ -69,7 +69,7 @@ func (w *World) retryUntilServed(clientName, region, words string) error {
 
 // readFinalState reads the vectors, ledgers and records of all regions.
 func (w *World) readFinalState() (*audit.FinalState, error) {
-	state := &audit.FinalState{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, LogMayBeTruncated: w.isLogLost, MaxClockSkew: w.maxExpirySkew(), ReadStart: time.Now(), HasOtherWriters: len(w.dataSubjects)+len(w.stockCheckers) > 0}
+	state := &audit.FinalState{Regions: w.regions(), Ledgers: history.LedgersByRegion{}, Epochs: map[string]uint32{}, LogMayBeTruncated: w.isLogLost, MaxClockSkew: w.maxExpirySkew(), ReadStart: time.Now(), HasOtherWriters: len(w.dataSubjects)+len(w.stockCheckers)+w.checkCounts["valid probe"] > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.readTables()

@@ -27,7 +27,8 @@
 // Package gen/audit checks the clients' responses, stock and erasures. In addition, regions with equal vectors must
 // hold equal rows at all times (I7), no entry may be applied before its dependencies (I6), no log position may be
 // reused while a region knows the earlier entry (I14), and no stamp may be ahead of all clocks. After all faults have
-// ended, every region must serve every client and garbage-collect deleted records.
+// ended, every region must serve every client and garbage-collect deleted records. Equal vectors must give equal
+// ETags, and a conditional write must replace the value that its client read; see startProbe.
 //
 // Behaviour that docs/guarantees.md does not rule out is tolerated; see permittedAnomalies. Decommissioning a region
 // permits no data loss, because its peers have all of its entries.

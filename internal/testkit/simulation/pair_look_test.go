@@ -70,16 +70,20 @@ func (w *pair) lookAside(p *party) {
 // read reads a key as clients do, and its rows as the writer does.
 func (w *pair) read(p *party, key string) {
 	ctx := context.Background()
-	profile, ok, err := p.store.Profile(ctx, key)
-	w.logf("profile %s: %s, %t, %v", key, profile, ok, failure(err))
+	profile, etag, ok, err := p.store.Profile(ctx, key)
+	w.logf("profile %s: %s, %s, %t, %v", key, profile, etag, ok, failure(err))
 	counter, err := p.store.Counter(ctx, key)
 	w.logf("counter %s: %s, %v", key, counter, failure(err))
 	stock, err := p.store.Stock(ctx, key)
 	w.logf("stock %s: %s, %v", key, stock, failure(err))
 	tags, err := p.store.Tags(ctx, key)
 	w.logf("tags %s: %q, %v", key, tags, failure(err))
-	prefs, ok, err := p.store.Prefs(ctx, key)
-	w.logf("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
+	for _, q := range []region.TagQuery{{Limit: 0}, {Limit: 1, After: "é", Descending: true}, {Has: []string{"a", "é", "none"}}} {
+		page, err := p.store.TagPage(ctx, key, q)
+		w.logf("page %+v: %+v, %v", q, page, failure(err))
+	}
+	prefs, etag, ok, err := p.store.Prefs(ctx, key)
+	w.logf("prefs %s: %+v, %s, %t, %v", key, prefs, etag, ok, failure(err))
 	ends, err := p.store.Expires(ctx, region.Ref{Class: region.Prefs, Key: key})
 	w.logf("they end %s, %v", ends, failure(err))
 	held, err := p.store.Handle(ctx, key)
@@ -103,6 +107,8 @@ func (w *pair) readPages(p *party) {
 		w.logf("list %+v: %+v, %v", r, page, failure(err))
 		refs = append(refs, region.Ref{Class: class, Key: one("a", "B", "none")}, region.Ref{Class: region.Tags, Key: one("é", "a b")})
 	}
-	page, err := p.store.Read(context.Background(), refs, w.chance.IntN(200))
+	cut, err := p.store.List(context.Background(), region.Range{Class: region.Tags, Limit: 3, TagLimit: new(1), Now: w.now, MaxSkippedRows: 1000}, 1000)
+	w.logf("list of cut sets: %+v, %v", cut, failure(err))
+	page, err := p.store.Read(context.Background(), refs, map[int]region.TagQuery{1: {Limit: 1}, 3: {}}, w.chance.IntN(200))
 	w.logf("read %+v: %+v, %v", refs, page, failure(err))
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -106,15 +107,21 @@ func (w *World) requestErasure(words []string) {
 }
 
 // sendWithoutRecording sends a request without recording it in the history. It returns the HTTP status, or 0 if there was no response.
-func (w *World) sendWithoutRecording(at string, req request.Request) (status int) {
+func (w *World) sendWithoutRecording(at string, req request.Request) int {
+	status, _, _ := w.send(at, req)
+	return status
+}
+
+// send is like sendWithoutRecording, but returns the whole response.
+func (w *World) send(at string, req request.Request) (status int, header http.Header, body []byte) {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	resp, body, err := req.Send(ctx, w.httpClient(at), "http://"+at)
 	if err == nil {
-		status = resp.StatusCode
+		status, header = resp.StatusCode, resp.Header
 	}
 	w.logger.Info("response", "region", at, "ask", req.Method+" "+req.Path+" "+string(req.Body), "status", status, "answer", string(body), "err", err)
-	return status
+	return status, header, body
 }
 
 // trackErasures records the progress of the erasures in a commit, and returns their trigger events. When an erasure is

@@ -61,7 +61,7 @@ func (w *World) rowAwaitsErasure(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
 	p := w.dataSubjects[name]
 	return p != nil && rows.Erasure(p.erasureID) != nil && rows.Erasure(p.erasureID).InStage(region.StageDeleting) &&
-		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
+		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, nil, 1<<30, nil).Items[0].Exists
 }
 
 // checkStreamRetention checks that a rebuilt NATS stream still has the recent log entries. It applies only to a lone

@@ -22,8 +22,12 @@ type clientRequest struct {
 	argForHistory []byte // the argument to record in the history if the request has no body
 	ackLevel      string
 	ifMatch       bool
+	ifUnchanged   bool   // whether a probe first reads the record, and writes on the condition that it stays so
+	asBatchLine   bool   // whether a claim or release is sent in a plain batch
+	value         string // the last argument: the text of a put or patch, or a claimant
 	idempotent    bool   // whether the request has an idempotency key
 	expires       string // the schedule time at which the record expires, or "never"
+	ttl           string // the duration after which the record expires
 
 	atomicRequest workload.Op   // the atomic batch or multi-record read; zero for any other request
 	timeout       time.Duration // how long the client waits for the response
@@ -37,6 +41,12 @@ func (q *clientRequest) parseOptions(words []string) []string {
 			q.ackLevel = last
 		case last == "if":
 			q.ifMatch = true
+		case last == "unchanged":
+			q.ifUnchanged = true
+		case last == "line":
+			q.asBatchLine = true
+		case strings.HasPrefix(last, "for="):
+			q.ttl = strings.TrimPrefix(last, "for=")
 		case last == "once":
 			q.idempotent = true
 		case strings.HasPrefix(last, "until="):
@@ -51,7 +61,7 @@ func (q *clientRequest) parseOptions(words []string) []string {
 
 // setHeaders sets the request's headers. Expiry times are relative to simulationStart.
 func (q *clientRequest) setHeaders(simulationStart time.Time) {
-	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ackLevel, q.ifMatch, q.expires
+	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ackLevel, q.ifMatch, cmp.Or(q.expires, q.ttl)
 	if q.expires != "" && q.expires != "never" {
 		q.request.Expires = simulationStart.Add(mustParseDuration(q.expires)).UTC().Format(time.RFC3339Nano)
 	}
@@ -67,18 +77,22 @@ func (q *clientRequest) setHeaders(simulationStart time.Time) {
 //   - "batch GROUP RECEIPT …", an atomic batch, and "look GROUP", an atomic read of the group's records
 //
 // A write may end in "peer" or "all" (X-Ack), "if" (If-Match), "once" (an idempotency key), "until=TIME|never"
-// (X-Expires) and "patience=TIME" (the client's timeout).
+// (X-Expires) and "patience=TIME" (the client's timeout). A claim or release may end in "line" (in a plain batch).
+// Only probes take "expire CLASS KEY", "for=DURATION" (X-Expires) and, on a put or a patch of one field, "unchanged".
 func parseRequest(words []string) (q clientRequest) {
 	q.timeout = requestTimeout
 	if words[0] == "look" {
 		q.setAtomicRequest(workload.RecordGroupKey(words[1]).ReadAllOp())
 		return q
 	}
+	if words = q.parseOptions(words); words[0] == "expire" {
+		q.request = request.Expire(words[1], words[2])
+		return q
+	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
 		panic(err)
 	}
-	words = q.parseOptions(words)
-	q.key = words[1]
+	q.key, q.value = words[1], words[len(words)-1]
 	switch q.kind {
 	case workload.Read, workload.Delete:
 		if err := q.class.UnmarshalText([]byte(words[1])); err != nil {

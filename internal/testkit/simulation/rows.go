@@ -49,12 +49,12 @@ func (d *simStore) List(ctx context.Context, of region.Range, maxBytes int) (reg
 }
 
 // Read implements api.Reader.
-func (d *simStore) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+func (d *simStore) Read(ctx context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
 		return region.Page{}, err
 	}
-	return t.rows.Read(refs, maxBytes, t.appliedVector()), nil
+	return t.rows.Read(refs, tagQueries, maxBytes, t.appliedVector()), nil
 }
 
 // Handle and Reservations implement handles.Reader.

@@ -30,7 +30,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, originalErr error, timeLimi
 			if time.Since(begun) > timeLimit {
 				return false
 			}
-			if err := Run(t, seed, some, slog.New(slog.DiscardHandler)); violatedGuarantee(err) == violatedGuarantee(originalErr) {
+			if _, err := Run(t, seed, some, slog.New(slog.DiscardHandler)); violatedGuarantee(err) == violatedGuarantee(originalErr) {
 				last = err
 				return true
 			}

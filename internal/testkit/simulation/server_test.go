@@ -96,7 +96,7 @@ func (p *inPostgres) create(template string) {
 
 func (p *inPostgres) start() (node.Store, func()) {
 	wire := regiontest.NewDBProxy(p.t, p.dsn)
-	s, err := store.Open(context.Background(), store.Config{DSN: wire.DSN, Region: p.name, EntriesPerPartition: partition})
+	s, err := store.Open(context.Background(), store.Config{DSN: wire.DSN, Region: p.name, EntriesPerPartition: partition, MinRowsToCacheSetSize: 1})
 	must(p.t, err)
 	p.t.Cleanup(s.Close)
 	return writer.Postgres{Store: s}, func() {

@@ -97,7 +97,9 @@ func (d *simStore) Ledger(ctx context.Context) (rows []region.LedgerRow, err err
 	return rows, nil
 }
 
-func (d *simStore) Conflicts(context.Context, int64, int) ([]region.Conflict, error) { return nil, nil }
+func (d *simStore) Conflicts(context.Context, region.ConflictFilter, int64, int) ([]region.Conflict, int64, error) {
+	return nil, 0, nil
+}
 
 // Snapshot implements writer.Store.
 func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error) error {

@@ -83,7 +83,7 @@ func TestStore_HasOneWriter(t *testing.T) {
 		}
 		kill()
 		next := acquire(t, b)
-		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.RollbackSuspicion() == region.SuspectRollback {
+		if value, _, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.RollbackSuspicion() == region.SuspectRollback {
 			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.RollbackSuspicion())
 		}
 		next.Close()
