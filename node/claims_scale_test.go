@@ -37,7 +37,7 @@ func timeClaims(t *testing.T, total, batchSize int) {
 		for i := first; i < min(first+batchSize, total); i++ {
 			lines.WriteString(claimLine(fmt.Sprint("name", i), fmt.Sprint("user:name", i)))
 		}
-		w.OK(t, "us", "POST", "/batch", lines.String())
+		w.OK(t, "us", "POST", "/batch", lines.String(), "Prefer", "wait=30")
 	}
 	elapsed := time.Since(start)
 	t.Logf("%d handles in %s: %.0f a second", total, elapsed.Round(time.Millisecond), float64(total)/elapsed.Seconds())

@@ -162,7 +162,7 @@ func claimInPlainBatch(us, _ caller) {
 		statuses = append(statuses, 201, 200, 409, 409, 200, 200, 404, 201)
 	}
 	waitAgreed(us.t, us.w, us.w.Topology.Handles)
-	response := us.send("POST /batch " + lines)
+	response := us.send("POST /batch "+lines, "Prefer", "wait=30")
 	for i, status := range statuses {
 		response.line(i).want(status)
 	}

@@ -144,6 +144,7 @@ func captureChanges(rows *state.Rows, ledgerDelta *state.LedgerDelta) func(*tabl
 		}
 		t.logHead.MaxAppliedFormat = max(t.logHead.MaxAppliedFormat, version)
 		for key, response := range once {
+			response.Result.ETag, response.Result.Changed = 0, false // Postgres stores these only as part of Value
 			t.idempotencyResults[key], t.idempotencyKeyTimes[key] = response, cmp.Or(t.idempotencyKeyTimes[key], time.Now())
 		}
 		for ledgerKey, tally := range tallies {
