@@ -78,6 +78,9 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.restrictRetriesTo(at, err)
 			return response, false, nil
+		case errors.Is(err, request.Reason("busy")) && !t.request.IsRead() && (t.request.IfMatchETag != "" || t.request.IfNoneMatch != ""):
+			t.lastErr = err // wait for this region: it still accepts others' writes, which the next region's check would miss
+			return response, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // never overwrite ErrBehind, which is the most useful error for the application
 			t.lastErr = err
 		}

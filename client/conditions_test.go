@@ -220,3 +220,11 @@ func TestFormat_SevenIsSentNothingOfEight(t *testing.T) {
 		}
 	}
 }
+
+func TestConditions_WaitForABusyRegion(t *testing.T) {
+	t.Parallel()
+	near, nearWrites := script(t, "8", "503 busy", "503 not-ready")
+	far, farWrites := script(t, "8", "412 changed")
+	mustBe(t, session(t, near, far).PutProfile(t.Context(), "a", 1, client.IfMatch("1")), client.ErrChanged)
+	wantPrinted(t, "2 1", nearWrites.Load(), farWrites.Load())
+}
