@@ -65,3 +65,9 @@ func (s *Store) IndexEntriesRead(ctx context.Context, key string, q region.TagQu
 	})
 	return n, err
 }
+
+// BlockLongCounts occupies the slot for counts of large sets, as a slow count does.
+func (s *Store) BlockLongCounts() (release func()) {
+	s.longCountSlot <- struct{}{}
+	return func() { <-s.longCountSlot }
+}

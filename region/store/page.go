@@ -3,7 +3,9 @@ package store
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -81,26 +83,41 @@ func (s *Store) Read(ctx context.Context, refs []region.Ref, tagQueries map[int]
 // pageTx is the transaction of a multi-record read.
 type pageTx struct {
 	pgx.Tx
-	commitCount int64
-	sizes       *rowcache.SizeView // nil unless the read needs the sizes of sets
+	commitCount    int64
+	sizes          *rowcache.SizeView // nil unless the read needs the sizes of sets
+	maxCountedTags int                // the number of stored tags at which the count of a set fails with errLongCount
 }
 
 // readPage calls fill in a repeatable-read transaction, and sets the page's version vector from the same transaction.
-func (s *Store) readPage(ctx context.Context, needsSizes bool, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
+//
+// A read that must count a large set starts again in a separate queue, so that it does not delay other reads. That
+// queue runs one read at a time: the first counts the set, and the others find its size in the cache.
+func (s *Store) readPage(ctx context.Context, needsSizes bool, fill func(pageTx, *region.Page) error) (region.Page, error) {
+	if !needsSizes {
+		return s.readPageInSlot(ctx, s.pageReadSlots, 0, fill)
+	}
+	p, err := s.readPageInSlot(ctx, s.pageReadSlots, longCountTags, fill)
+	if errors.Is(err, errLongCount) {
+		return s.readPageInSlot(ctx, s.longCountSlot, math.MaxInt, fill)
+	}
+	return p, err
+}
+
+func (s *Store) readPageInSlot(ctx context.Context, slots chan struct{}, maxCountedTags int, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
 	select {
-	case s.pageReadSlots <- struct{}{}:
-		defer func() { <-s.pageReadSlots }()
+	case slots <- struct{}{}:
+		defer func() { <-slots }()
 	case <-ctx.Done():
 		return p, ctx.Err()
 	}
 	var sizes *rowcache.SizeView
-	if needsSizes {
+	if maxCountedTags > 0 {
 		sizes = s.setSizes.OpenView()
 		defer sizes.Close()
 	}
 	err = s.withReadTxAt(ctx, func(tx pgx.Tx, commitCount int64) (err error) {
 		if p.Vector, err = readVector(ctx, tx, "select origin, applied from vector"); err == nil {
-			err = fill(pageTx{tx, commitCount, sizes}, &p)
+			err = fill(pageTx{tx, commitCount, sizes, maxCountedTags}, &p)
 		}
 		return wrapUnavailable("read records", err)
 	})

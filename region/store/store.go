@@ -56,6 +56,7 @@ type Store struct {
 	unnormalizedHandles  unnormalizedNameIndex
 	textPreloadSemaphore chan struct{} // semaphore that limits concurrent queries of PreloadTexts
 	pageReadSlots        chan struct{} // semaphore that limits concurrent multi-record reads
+	longCountSlot        chan struct{} // held by the one read that may count large sets
 	lastDurable          atomic.Pointer[lastDurableCommit]
 	databaseEncoding     atomic.Pointer[string]
 	writerPID            atomic.Uint32 // process ID of the Postgres backend of the latest session
@@ -85,6 +86,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)
 	}
+	s.longCountSlot = make(chan struct{}, 1)
 	s.classes = newDataClassStores(s)
 	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})
 	s.firstRetainedSeqCache.Store(&firstSeqCache{})

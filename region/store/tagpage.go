@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -17,7 +18,10 @@ const (
 	// maxSkippedTags bounds the deleted tags that the pages of one read skip. Each set gets an equal share.
 	maxSkippedTags = 10_000
 	countTimeout   = 30 * time.Second
+	longCountTags  = 1000 // the number of stored tags from which a count needs Store.longCountSlot
 )
+
+var errLongCount = errors.New("a large set has not been counted")
 
 // whereAddIsLive is whereTagNotDeleted for the one set named by the column "wanted". It reads the tombstones only once.
 const whereAddIsLive = `seq > coalesce(((select jsonb_object_agg(origin, seq) from life
@@ -35,7 +39,7 @@ const (
 		where exists (select from tags where key = wanted and tag = name and ` + whereAddIsLive + ` offset 0) order by 1`
 	selectSetSizes = `select wanted, size, stored from unnest($1::text[]) wanted, lateral (
 		select count(*) filter (where live) as size, count(*) as stored
-		from (select bool_or(` + whereAddIsLive + `) as live from tags where key = wanted group by tag order by tag) tag) counted`
+		from (select bool_or(` + whereAddIsLive + `) as live from tags where key = wanted group by tag order by tag limit $2) tag) counted`
 )
 
 // TagPage returns the tags of a set that q selects, and the set's size, from one snapshot. While the rows of a deleted
@@ -59,6 +63,7 @@ func (s *Store) readSets(ctx context.Context, tx pageTx, sets []*setRead, maxByt
 	for some := range slices.Chunk(sets, setsPerRoundTrip) {
 		batch := &pgx.Batch{}
 		for _, set := range some {
+			set.item = region.Item{Ref: set.item.Ref} // The read may have started again.
 			set.queueTags(batch, maxSkippedTags/len(sets))
 			batch.Queue("select coalesce(("+s.classes.tags.expirySQL("$1")+"), '')", set.item.Key).QueryRow(func(row pgx.Row) error { return row.Scan(&set.item.Expires) })
 		}
@@ -137,8 +142,11 @@ func (s *Store) sizesOf(ctx context.Context, tx pageTx, sets []*setRead) (map[st
 	defer cancel()
 	var key string
 	var size, stored int
-	rows, _ := tx.Query(ctx, selectSetSizes, uncounted)
+	rows, _ := tx.Query(ctx, selectSetSizes, uncounted, tx.maxCountedTags)
 	_, err := pgx.ForEachRow(rows, []any{&key, &size, &stored}, func() error {
+		if stored == tx.maxCountedTags {
+			return errLongCount
+		}
 		if sizes[key] = size; stored >= s.cfg.MinRowsToCacheSetSize {
 			tx.sizes.Put(key, tx.commitCount, size)
 		}

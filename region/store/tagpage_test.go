@@ -1,7 +1,11 @@
 package store_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -88,6 +92,39 @@ func TestTagPage_ReadsABoundedNumberOfRows(t *testing.T) {
 	wantTagPage(t, s, "k", region.TagQuery{Limit: 5, After: "10006"}, "[new]> of 1")
 	wantTagPage(t, s, "k", region.TagQuery{Limit: 5, Descending: true}, "[new]> of 1")
 	wantRead(region.TagQuery{Limit: 5}, 10_010)
+}
+
+func TestTagPage_ALargeSetIsCountedOnceAndDelaysNoOtherRead(t *testing.T) {
+	t.Parallel()
+	dsn := database(t)
+	s, _ := openAt(t, dsn, 0)
+	exec(t, dsn, `insert into tags select key, i, 'eu', i, 1
+		from (values ('small', 999), ('large', 1000), ('popular', 3000)) sets(key, n), generate_series(1, n) i`)
+	release := s.BlockLongCounts()
+	var readers sync.WaitGroup
+	var entriesRead atomic.Int64
+	for range 6 {
+		readers.Go(func() {
+			n, err := s.IndexEntriesRead(t.Context(), "popular", region.TagQuery{})
+			if entriesRead.Add(int64(n)); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	impatient, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	defer cancel()
+	if _, err := s.TagPage(impatient, "large", region.TagQuery{}); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("a long count did not wait for its turn: %v", err)
+	}
+	wantTagPage(t, s, "small", region.TagQuery{Limit: 1}, "[1]>1 of 999")
+	release()
+	readers.Wait()
+	if n := entriesRead.Load(); n != 3000 {
+		t.Errorf("the counts read %d index entries, want 3000", n)
+	}
+	wantTagPage(t, s, "large", region.TagQuery{Has: []string{"7"}}, "[7]> of 1000")
+	defer s.BlockLongCounts()()
+	wantTagPage(t, s, "popular", region.TagQuery{Limit: 1}, "[1]>1 of 3000")
 }
 
 func reopenSession(t *testing.T, s *store.Store) {
