@@ -144,7 +144,7 @@ func (c *httpCall) checkReady() error {
 // client may have taken long.
 func (c *httpCall) receiveBody() error {
 	maxBytes := bodyLimit(c.op.kind == kindTextEdit)
-	if c.op.kind <= kindBatch {
+	if c.op.kind < kindWrite {
 		maxBytes = maxBatchBytes
 	}
 	if err := c.readBody(maxBytes); err != nil {

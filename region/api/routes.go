@@ -47,6 +47,7 @@ const (
 	kindReadWithBody                       // a read that is sent as POST, with a body
 	kindPeerRequest                        // a request from another region; has no latency metric
 	kindBatch                              // a batch of writes; this and the later kinds may change data
+	kindPeerBatch                          // a batch of writes from another region; has no latency metric
 	kindWrite                              // a single write; the request is hashed to detect reuse of its idempotency key
 	kindTextEdit                           // a text edit, which may have a larger body than other writes
 )
@@ -80,7 +81,7 @@ func (a *API) routesIndependentOfDataClass() []route {
 		{"POST", "/freeze", kindWrite, (*httpCall).freezeEscrowAccount},
 		{"GET", "/log/{region}", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getLog)},
 		{"GET", "/snapshot", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getSnapshot)},
-		{"POST", "/claim", kindPeerRequest, (*httpCall).claimHandles},
+		{"POST", "/claim", kindPeerBatch, (*httpCall).claimHandles},
 		{"POST", "/reserve", kindPeerRequest, (*httpCall).reserveHandles},
 		{"POST", "/settle", kindPeerRequest, (*httpCall).settleReservation},
 		{"POST", "/give", kindPeerRequest, (*httpCall).transferStock},

@@ -32,13 +32,11 @@ func (c *httpCall) changeTags(op region.Op) error {
 
 // getTags responds with the whole set, or with the part that the query selects.
 func (c *httpCall) getTags() error {
-	query, err := c.query()
-	if args := c.req.QueryArgs(); !slices.ContainsFunc([]string{"limit", "after", "order", "has"}, args.Has) {
-		err = c.encodeWholeSet() // Other parameters are ignored, even if they are malformed.
-	} else if err == nil {
-		err = c.encodeSetPage(query)
+	encode := (*httpCall).encodeWholeSet // Other parameters are ignored, even if they are malformed.
+	if slices.ContainsFunc([]string{"limit", "after", "order", "has"}, c.req.QueryArgs().Has) {
+		encode = withParsedQuery((*httpCall).encodeSetPage)
 	}
-	if err != nil {
+	if err := encode(c); err != nil {
 		return err
 	}
 	return c.finishJSONResponse(http.StatusOK)

@@ -129,9 +129,9 @@ func (r ClaimResult) decode(name string) (region.Result, error) {
 }
 
 // ServeClaims executes claims of different handles that this region owns. They run concurrently, so they share group
-// commits and the wait for peers. A claim that cannot begin within half of Config.OwnerTimeout is refused.
+// commits and the wait for peers. A claim that cannot begin within half of the time that its sender waits is refused.
 func (h *Handles) ServeClaims(ctx context.Context, claims []Claim, peers AckOptions) []ClaimResult {
-	admission, cancel := context.WithTimeout(ctx, h.cfg.OwnerTimeout/2)
+	admission, cancel := context.WithTimeout(ctx, (peers.Timeout+h.cfg.OwnerTimeout)/2)
 	defer cancel()
 	results := make([]ClaimResult, len(claims))
 	var running sync.WaitGroup

@@ -3,6 +3,7 @@ package handles
 import (
 	"cmp"
 	"context"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -56,8 +57,7 @@ func (l *independentLine) couldOvertake() bool {
 
 // attemptAtOwners makes one attempt for each of the lines, which have different names.
 func (h *Handles) attemptAtOwners(ctx context.Context, lines []*independentLine, header http.Header, peers AckOptions) {
-	var groups [][]*independentLine
-	groupOfOwner := map[string]int{}
+	byOwner := map[string][]*independentLine{}
 	for _, l := range lines {
 		name, err := h.StoredSpelling(ctx, l.requestedName)
 		if cmp.Or(err, ctx.Err()) != nil {
@@ -65,14 +65,11 @@ func (h *Handles) attemptAtOwners(ctx context.Context, lines []*independentLine,
 			continue
 		}
 		owner := h.Owner(name)
-		n, ok := groupOfOwner[owner]
-		if !ok {
-			n, groupOfOwner[owner], groups = len(groups), len(groups), append(groups, nil)
-		}
-		l.Key, groups[n] = name, append(groups[n], l)
-		if len(groups[n]) == MaxClaims {
-			delete(groupOfOwner, owner)
-		}
+		l.Key, byOwner[owner] = name, append(byOwner[owner], l)
+	}
+	var groups [][]*independentLine
+	for _, owner := range slices.Sorted(maps.Keys(byOwner)) {
+		groups = slices.AppendSeq(groups, slices.Chunk(byOwner[owner], MaxClaims))
 	}
 	parallel.ForEach(groups, func(_ int, group []*independentLine) {
 		claims := make([]Claim, len(group))

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
@@ -117,4 +118,27 @@ func TestEach_FailuresSayWhetherALineMayBeWritten(t *testing.T) {
 	us.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
 	eu.wantBatch(t, lines, "504 not-acknowledged, 503 busy", "Prefer", "wait=0")
 	us.want(t, 200, `"claimant":"ada"`, "GET /handle/x?consistency=eventual", "")
+}
+
+// The first chunk has more lines than the owner runs at once, and its peer stores them late. The second chunk is
+// forwarded while the response is being sent.
+func TestEach_ALongBatchWaitsForASlowOwner(t *testing.T) {
+	const names = 3001
+	var lines strings.Builder
+	for i := range names {
+		fmt.Fprintf(&lines, "put n%d ada,", i)
+	}
+	l := newWatchedLink(t)
+	l.us.SetFaults(fakeregion.Faults{NumRegisteredPeers: 1})
+	go func() {
+		for l.us.NumWaitCalls() == 0 && t.Context().Err() == nil {
+			time.Sleep(time.Millisecond)
+		}
+		time.Sleep(200 * time.Millisecond) // over half of OwnerTimeout
+		l.us.SetFaults(fakeregion.Faults{})
+	}()
+	l.eu.wantBatch(t, lines.String()+"put n0 bob, delete n1 ada", strings.Repeat("201 ada, ", names)+"409 taken ada, 200", "Prefer", "wait=60", "Idempotency-Key", "k")
+	if l.requests.Load() != 3 {
+		t.Errorf("the owner got %d requests, want 3", l.requests.Load())
+	}
 }
