@@ -39,7 +39,7 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Resul
 	r := request.AtomicBatch(b.encodedWrites.Bytes())
 	r.MinFormat = max(r.MinFormat, slices.Max(b.formats))
 	claims := b.claimsThatPreventDuplicates()
-	t := &call{request: r, keys: b.keys, canRetryInAnyRegion: len(claims) > 0}
+	t := &call{request: r, keys: b.keys, canRetryInAnyRegion: len(claims) > 0, hasConditionalLines: b.conditional}
 	response, err := s.runCall(ctx, t, opts)
 	if err == nil {
 		return s.parseAtomicResults(response, b.outcomes)

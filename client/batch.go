@@ -23,6 +23,7 @@ type Batch struct {
 	nextWriteOptions options          // the options for the next write that is added
 	formats          []format.Version // for each write, the oldest format that supports it
 	outcomes         []*Outcome       // for each write, the argument of Report, or nil
+	conditional      bool             // whether any write has IfMatch or IfAbsent
 
 	keys              []string // the key of each write, for choosing a region; "" for the claim or release of a name
 	claimsAndReleases []claimOrRelease
@@ -61,6 +62,7 @@ func (b *Batch) appendLine(l batchLine) {
 	if l.Expires, l.IfMatch, l.IfNoneMatch = o.expires, o.ifMatch, o.ifNoneMatch; o.ifExists {
 		l.IfMatch = cmp.Or(l.IfMatch, "*")
 	}
+	b.conditional = b.conditional || o.ifMatch != "" || o.ifNoneMatch != ""
 	required := o.requiredFormat()
 	if strings.HasSuffix(l.Op, expireOpSuffix) {
 		required = format.Conditional
@@ -98,7 +100,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 	if r.MinFormat = slices.Max(b.formats); len(b.claimsAndReleases) > 0 {
 		r.MinFormat = format.Conditional
 	}
-	results, err := s.sendBatch(ctx, r, b.outcomes, opts)
+	results, err := s.sendBatch(ctx, b, r, b.outcomes, opts)
 	if err == nil {
 		s.resendToHomeRegions(ctx, b, results, opts)
 	}
@@ -124,7 +126,7 @@ func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []R
 		}
 		r, outcomes := b.requestForSubset(lines, indexes)
 		r.Region = home
-		there, err := s.sendBatch(ctx, r, outcomes, opts)
+		there, err := s.sendBatch(ctx, b, r, outcomes, opts)
 		for n, i := range indexes {
 			if results[i].Err = err; n < len(there) {
 				results[i] = there[n]
@@ -143,9 +145,9 @@ func (b *Batch) requestForSubset(lines [][]byte, indexes []int) (r request.Reque
 	return r, outcomes
 }
 
-// sendBatch sends the batch request r, which has one write for each of outcomes, and returns their results.
-func (s *Session) sendBatch(ctx context.Context, r request.Request, outcomes []*Outcome, opts []Option) ([]Result, error) {
-	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}}
+// sendBatch sends the batch request r, which has one write of b for each of outcomes, and returns their results.
+func (s *Session) sendBatch(ctx context.Context, b *Batch, r request.Request, outcomes []*Outcome, opts []Option) ([]Result, error) {
+	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}, hasConditionalLines: b.conditional}
 	response, err := s.runCall(ctx, t, opts)
 	if err != nil {
 		return nil, err

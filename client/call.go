@@ -21,6 +21,7 @@ type call struct {
 	request               request.Request
 	keys                  []string         // the record keys of the request, which may be pinned to a region
 	canRetryInAnyRegion   bool             // the write may be retried in any region: it commits at most once, or a duplicate is harmless
+	hasConditionalLines   bool             // the request is a batch in which a write has IfMatch or IfAbsent
 	endpoints             []*endpoint      // the endpoints to try, in order
 	lastErr               error            // the retryable error to report if the call times out
 	idempotentWrite       *idempotentWrite // set if the application chose the idempotency key, with the option Once
@@ -78,7 +79,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.restrictRetriesTo(at, err)
 			return response, false, nil
-		case errors.Is(err, request.Reason("busy")) && !t.request.IsRead() && (t.request.IfMatchETag != "" || t.request.IfNoneMatch != ""):
+		case errors.Is(err, request.Reason("busy")) && !t.request.IsRead() && (t.hasConditionalLines || t.request.IfMatchETag != "" || t.request.IfNoneMatch != ""):
 			t.lastErr = err // wait for this region: it still accepts others' writes, which the next region's check would miss
 			return response, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // never overwrite ErrBehind, which is the most useful error for the application

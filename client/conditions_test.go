@@ -223,8 +223,16 @@ func TestFormat_SevenIsSentNothingOfEight(t *testing.T) {
 
 func TestConditions_WaitForABusyRegion(t *testing.T) {
 	t.Parallel()
-	near, nearWrites := script(t, "8", "503 busy", "503 not-ready")
-	far, farWrites := script(t, "8", "412 changed")
-	mustBe(t, session(t, near, far).PutProfile(t.Context(), "a", 1, client.IfMatch("1")), client.ErrChanged)
-	wantPrinted(t, "2 1", nearWrites.Load(), farWrites.Load())
+	var b client.Batch
+	b.Next(client.IfMatch("1")).PutProfile("a", 1)
+	for _, write := range []func(*client.Session) error{
+		func(s *client.Session) error { return s.PutProfile(t.Context(), "a", 1, client.IfMatch("1")) },
+		func(s *client.Session) error { return errorOf(s.Do(t.Context(), &b)) },
+		func(s *client.Session) error { return errorOf(s.Atomic(t.Context(), &b)) },
+	} {
+		near, nearWrites := script(t, "8", "503 busy", "503 not-ready")
+		far, farWrites := script(t, "8", "412 changed")
+		mustBe(t, write(session(t, near, far)), client.ErrChanged)
+		wantPrinted(t, "2 1", nearWrites.Load(), farWrites.Load())
+	}
 }
