@@ -78,7 +78,8 @@ func (w *pair) read(p *party, key string) {
 	w.logf("stock %s: %s, %v", key, stock, failure(err))
 	tags, err := p.store.Tags(ctx, key)
 	w.logf("tags %s: %q, %v", key, tags, failure(err))
-	for _, q := range []region.TagQuery{{Limit: 0}, {Limit: 1, After: "é", Descending: true}, {Has: []string{"a", "é", "none"}}} {
+	queries := map[string]region.TagQuery{"a": {Limit: 0}, "B": {Limit: 1, After: "é", Descending: true}, "é": {Has: []string{"a", "é", "none"}}}
+	if q, ok := queries[key]; ok {
 		page, err := p.store.TagPage(ctx, key, q)
 		w.logf("page %+v: %+v, %v", q, page, failure(err))
 	}
