@@ -111,9 +111,9 @@ func TestTagPage_ALargeSetIsCountedOnceAndDelaysNoOtherRead(t *testing.T) {
 			}
 		})
 	}
-	impatient, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	shortCtx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
-	if _, err := s.TagPage(impatient, "large", region.TagQuery{}); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := s.TagPage(shortCtx, "large", region.TagQuery{}); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("a long count did not wait for its turn: %v", err)
 	}
 	wantTagPage(t, s, "small", region.TagQuery{Limit: 1}, "[1]>1 of 999")
