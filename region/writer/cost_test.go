@@ -8,7 +8,6 @@ import (
 	"io"
 	"net"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -50,19 +49,11 @@ func TestDo_CostOfASmallCommit(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			got := measureCommits(t, r, wire, test.writes)
 			t.Logf("%+v", got)
-			if raceDetectorIsOn() { // It disables some optimizations that avoid allocations.
-				test.want.allocations += test.want.allocations / 4
-			}
 			if got.statements != test.want.statements || got.roundTrips != test.want.roundTrips || got.allocations > test.want.allocations {
 				t.Errorf("a commit costs %+v, want %+v or fewer allocations", got, test.want)
 			}
 		})
 	}
-}
-
-func raceDetectorIsOn() bool {
-	info, ok := debug.ReadBuildInfo()
-	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
 type commitCost struct{ statements, roundTrips, allocations uint64 }
