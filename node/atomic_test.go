@@ -144,7 +144,7 @@ func refuseBadBatches(t *testing.T, w *regiontest.World) {
 	wantRefusal(t, w.Do(t, "us", "POST", atomicBatch, good+"{"), 400, "malformed", 2)
 	wantRefusal(t, w.Do(t, "us", "POST", atomicBatch, good+`{"op":"handle.put","key":"bad"}`), 422, "impossible", 2)
 	wantRefusal(t, w.Do(t, "us", "POST", atomicBatch, good+`{"op":"handle.put","key":"bad","claimant":"u","expires":"never"}`), 400, "malformed", 2)
-	if a := w.OK(t, "us", "POST", "/batch?atomic=false", claimLine("bad", "u")); !strings.Contains(a.Body, "atomic=true") {
+	if a := w.OK(t, "us", "POST", "/batch?atomic=false", claimLine("plain", "u")); !strings.Contains(a.Body, `"status":201`) {
 		t.Errorf("a handle in a plain batch: %s", a.Body)
 	}
 	if wantHolder(t, w, "bad", ""); counter(t, w, "us", "bad") != 0 {

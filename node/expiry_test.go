@@ -146,7 +146,11 @@ func refuseBadConditions(t *testing.T, w *regiontest.World) {
 		for _, end := range []string{"soon", "3600", "2100-01-01", "2100-13-01T00:00:00Z", "2100-01-01T00:00:00"} {
 			r.wantProblem(r.try(2, "X-Expires", end), 400, "malformed")
 		}
-		r.wantProblem(r.try(2, "If-Match", `"us=1"`), 400, "malformed")
+		if a := r.try(2, "If-Match", `"us=1"`); r.path() == "/profile/bad" || r.path() == "/prefs/bad" {
+			r.wantProblem(a, 412, "changed")
+		} else {
+			r.wantProblem(a, 400, "malformed")
+		}
 		r.wantProblem(w.Do(t, "us", "DELETE", r.path(), "", "X-Expires", "never"), 400, "malformed")
 		bad := r.lineOf(2, `,"expires":"soon"`) + r.lineOf(2, `,"expires":1`) + r.lineOf(2, `,"if_match":true`) +
 			r.deletionLine(`,"expires":"never"`) + r.deletionLine(`,"value":1`) + `{"op":"handle.delete","key":"bad"}`
