@@ -80,6 +80,6 @@ func erasesWithTrust(t *testing.T, root string) {
 	}
 	refused(t, t.Context(), t.Output(), root, `no region that responds knows the erasure "none"`, "erase", "--id", "none", "--wait")
 	t.Setenv("PANGEA_TOKEN", strings.TrimSpace(read(t, root, ".pangea", "tokens", "writer")))
-	refused(t, t.Context(), t.Output(), root, "operator", "erase", "person/5/")
+	refused(t, t.Context(), t.Output(), root, "the role eraser", "erase", "person/5/")
 	t.Setenv("PANGEA_TOKEN", "")
 }

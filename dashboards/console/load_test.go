@@ -69,7 +69,7 @@ func TestGuard_ChecksTheRole(t *testing.T) {
 	c, _ := loadable(t, trusttest.LoadCredentials(t, trusttest.WithTLS(t, aWorld()), trust.Identity{Kind: trust.KindRouter, Name: "us"}))
 	for request, need := range map[string]trust.Role{
 		"GET record": trust.RoleReader, "POST record/mars": trust.RoleWriter, "POST restore/mars-1": trust.RoleOperator,
-		"DELETE load": trust.RoleOperator, "GET erasures": trust.RoleOperator, "GET %65rasures": trust.RoleOperator,
+		"DELETE load": trust.RoleOperator, "GET erasures": trust.RoleEraser, "GET %65rasures": trust.RoleEraser,
 	} {
 		for role := trust.RoleNone; role <= trust.RoleOperator; role++ {
 			method, path, _ := strings.Cut(request, " ")

@@ -157,7 +157,7 @@ func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 
 func (p *page) isRefusedBeyond(role trust.Role) {
 	for asked, need := range map[string]trust.Role{
-		"POST record/us": trust.RoleWriter, "POST restore/us-1": trust.RoleOperator, "DELETE load": trust.RoleOperator, "GET erasures": trust.RoleOperator, "GET %65rasures": trust.RoleOperator,
+		"POST record/us": trust.RoleWriter, "POST restore/us-1": trust.RoleOperator, "DELETE load": trust.RoleOperator, "GET erasures": trust.RoleEraser, "GET %65rasures": trust.RoleEraser,
 	} {
 		method, path, _ := strings.Cut(asked, " ")
 		if status := evaluate[int](p, fmt.Sprintf(`fetch('/console/%s', {method: '%s'}).then(r => r.status)`, path, method)); (status == 403) != (role < need) {
