@@ -12,7 +12,7 @@ import (
 func TestLoad_RateIsOfWrites(t *testing.T) {
 	for rows, want := range map[int]string{1: "100", 50: "2"} {
 		arguments := Load{Rate: 300, RowsPerRequest: rows}.wrkArguments(0, make([]topology.Region, 3), "")
-		if got := arguments[len(arguments)-1]; got != want {
+		if got := arguments[len(arguments)-2]; got != want {
 			t.Errorf("%d rows: %v requests/s to each of 3 regions, want %v", rows, got, want)
 		}
 	}

@@ -121,7 +121,7 @@ func (w *world) read(t *testing.T, r topology.Region, path string, header ...str
 	return moving.ReplaceAllString(body, "")
 }
 
-var moving = regexp.MustCompile(`,"(version_vector|owner)":"[^"]*"`)
+var moving = regexp.MustCompile(`,"(version_vector|owner|etag)":"[^"]*"`)
 
 // ask sends a region "METHOD PATH BODY", and returns its response.
 func (w *world) ask(t *testing.T, r topology.Region, request string, header ...string) (status int, body string) {
