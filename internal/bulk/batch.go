@@ -1,5 +1,3 @@
-// Package bulk writes rows to several Postgres tables in one round trip. Callers add rows one at a time, and the
-// package sends all rows of a statement together, without an allocation for each row or value.
 package bulk
 
 import (
