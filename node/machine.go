@@ -39,6 +39,8 @@ type Store interface {
 	election.Store
 	eraser.Store
 	gc.Store
+	gc.IndexStore
+	api.IndexReader
 	ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	RegisterAndListPeers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error

@@ -74,7 +74,7 @@ func (n *Node) applyTopology(next *topology.Topology) error {
 		n.registry.MustRegister(l.metrics) // only now that the replaced links have unregistered their metrics, which have the same names
 	}
 	if !reflect.DeepEqual(next.StartupSettings(n.cfg.Region), n.cfg.Topology.StartupSettings(n.cfg.Region)) {
-		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")
+		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, indexes, pins and unpin")
 	}
 	return nil
 }

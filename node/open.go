@@ -19,6 +19,7 @@ import (
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
@@ -74,12 +75,14 @@ func (n *Node) openWriter() {
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
 	c.RunInBackground = func(ctx context.Context) {
 		if n.waitDatabaseOpen(ctx) {
-			n.gc.Run(ctx, n.eraser.Jobs()...)
+			n.gc.Run(ctx, append(n.eraser.Jobs(), n.gc.IndexJobs(n.store, n.indexDefinitions)...)...)
 		}
 	}
 	n.writer = writer.New(c, n.store, n.tracker)
 	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
 }
+
+func (n *Node) indexDefinitions() []index.Definition { return n.topology.Load().IndexDefinitions() }
 
 // runRetention deletes old log entries and rows. It runs even while the writer cannot open a database session, because
 // the cause may be a full disk that only these deletions can free.
@@ -146,7 +149,7 @@ func (n *Node) openAPI() (err error) {
 		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnStreamGap: n.shipper.CheckEntry,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Backends{
-		Writer: n.writer, Reader: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, ReadLog: n.readLog, Feed: n.feed,
+		Writer: n.writer, Reader: n.store, Indexes: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, ReadLog: n.readLog, Feed: n.feed,
 		WriteSnapshot: n.sendSnapshot, Status: n.Status, WorldStatus: n.WorldStatus, ErasureStatus: n.eraser.Status, UnfinishedErasures: n.eraser.ListUnfinished, CountErasureMatches: n.eraser.CountMatches,
 		Escrow: stock, StockReleaseRegion: func() string { return n.tracker.View().RegionThatReleasesStock() }, FreezeEscrow: n.freezeStock,
 		MergeStallReason: func() string { return n.tracker.View().WhyMergeStalled() },

@@ -42,6 +42,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsToCatchUp: lag.TimeToCatchUp.Seconds(), OriginUnreachable: lag.OriginUnreachable, RelayPeer: lag.RelayPeer,
 		}
 	}
+	s.Indexes = n.store.Indexes().Status(n.indexDefinitions())
 	s.Bootstrap = n.bootstrapper.Status()
 	space := n.monitor.latestSpaceUsage.Load()
 	s.StorageUsage = append(s.StorageUsage, space.stores...)

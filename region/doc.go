@@ -17,6 +17,7 @@
 //	feed       the change feed
 //	gc         garbage collection and retention
 //	handles    claims, releases and reservations of unique names
+//	index      definitions, entries and queries of secondary indexes
 //	openapi    the OpenAPI specification
 //	position   tracks what each region has stored and applied
 //	recovery   the state machine of recovery after a restart or a restore

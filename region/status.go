@@ -25,6 +25,7 @@ type Status struct {
 	DisabledGuards []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
 	StorageUsage   []StorageUsage       `json:"space"`
 	GC             []JobStatus          `json:"gc,omitempty"`
+	Indexes        []IndexStatus        `json:"indexes,omitempty"`
 	Bootstrap      *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 	Problems       []Problem            `json:"problems,omitempty"`
 }
@@ -116,3 +117,18 @@ type RecoveryStatus struct {
 	DataState        string   `json:"data"`
 	PermittedActions []string `json:"permits"`
 }
+
+// IndexStatus is the state of a secondary index in one region.
+type IndexStatus struct {
+	Name      string   `json:"name"`
+	Class     string   `json:"class"`
+	Prefix    string   `json:"prefix"`
+	By        []string `json:"by"`
+	State     string   `json:"state"`
+	Percent   int      `json:"percent"`             // the progress of the build
+	Rows      int      `json:"rows,omitzero"`       // the rows that a running build has scanned
+	TotalRows int      `json:"total_rows,omitzero"` // the rows that it has to scan, once they are counted
+}
+
+// These are the values of IndexStatus.State.
+const IndexBuilding, IndexReady, IndexDropping = "building", "ready", "dropping"

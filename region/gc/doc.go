@@ -6,8 +6,10 @@
 //	removed_fields, released_handles          tombstones of fields and of handles           fields.go, handles.go
 //	texts, edited_texts                       removed characters                            texts.go
 //	logs, idempotency_keys, conflicts         data past its retention period                logs.go, retention.go
+//	obsolete_indexes                          secondary indexes that are stale or removed   indexes.go
 //
-// Package eraser adds two jobs. One scheduler runs them all (scheduler.go).
+// The job index_builds deletes nothing, but shares the same budget of the writer's time. Package eraser adds two jobs.
+// One scheduler runs them all (scheduler.go).
 //
 // A job works in steps, each of which reads and changes a bounded number of rows. It searches on the readers' connections.
 // It changes replicated tables through the writer, by an ordinary write or by a short transaction (transact.go).

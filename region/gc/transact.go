@@ -36,7 +36,7 @@ func (c *Collector) newTxRunner() txRunner { return txRunner{Collector: c, rowLi
 // transact loads rows, calls change, and commits, in one throttled transaction. change returns the highest timestamp of
 // the tombstones that it dropped, and the approximate number of changed rows.
 func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (maxDroppedStamp crdt.Stamp, changes int)) error {
-	if rows.Len() == 0 {
+	if rows.Len() == 0 && rows.IndexChange == nil {
 		return nil
 	}
 	begun := time.Now()

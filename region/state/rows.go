@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 )
 
 // classRules defines how writes, events and snapshots change the rows of one class. Each class implements it in its own
@@ -103,6 +104,9 @@ type Rows struct {
 	// Sweep lists the key ranges from which the transaction purges soft-deleted rows. The transaction must not change
 	// any other rows of the same data class.
 	Sweep SoftDeleteSweep
+
+	// IndexChange is set if the transaction creates, builds or drops an index. It must then change no rows.
+	IndexChange *index.Change
 
 	// NewestAppliedFormat is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
 	// commit, only builds that read this format can use the database.

@@ -53,6 +53,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	batch.Reset()
 	w.queueLogHeadUpdate(batch, next)
 	version := w.queueRowWrites(batch, c.Rows)
+	changedIndexes := w.queueIndexWrites(batch, c.Rows)
 	queueLedgerDelta(batch, c.LedgerDelta)
 	queueEntryInserts(batch, c.entries())
 	queuePositionUpserts(batch, c.Positions)
@@ -61,6 +62,9 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 			w.store.cache.Clear() // The database may have changed, so any cached row may be stale.
 		}
 		return err
+	}
+	if changedIndexes != nil {
+		w.publishIndexes(changedIndexes)
 	}
 	w.store.setSizes.Update(c.Rows, next.CommitCount)
 	w.schemaVersion = version

@@ -106,6 +106,7 @@ func (s *Store) EraseConflicts(ctx context.Context, erasureIDs []string, spans r
 // the erasure must wait until they are purged.
 type OldestUnerasableRows struct {
 	OldestIdempotencyKeyAt time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
+	HasStaleIndex          bool        // whether a stale secondary index has yet to be dropped
 	OldestHandleTombstones crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
 }
 
@@ -113,6 +114,7 @@ type OldestUnerasableRows struct {
 // released handles (unique names).
 func (s *Store) OldestUnerasableRows(ctx context.Context) (l OldestUnerasableRows, err error) {
 	var at *time.Time
+	l.HasStaleIndex = s.Indexes().HasStale()
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
 		l.OldestHandleTombstones, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereHandleReleased+" group by origin")
 	}

@@ -16,6 +16,7 @@ func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
 	if err := rows.AddRequestedMembersToReadSet(recordMemberLister{w, ctx}); err != nil {
 		return err
 	}
+	rows.AddIndexReads(w.indexes)
 	batch := &pgx.Batch{}
 	for class := range rows.Lifecycles {
 		w.store.classes.lifecycles[class].queueReads(batch, rows)

@@ -89,6 +89,7 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 	queueDeleteEntriesBeforeGaps(batch, w.positions, logs)
 	queuePositionUpserts(batch, logs)
 	batch.Queue("update log_head set clock = $1", maxPurgedStamp)
+	indexes := w.queueIndexCatalog(batch, w.indexes.Invalidated()) // WriteRows does not update entries.
 	batch.Queue(w.store.classes.reconcileLedgerSQL(), w.head.Origin.Region)
 	if err := j.send(ctx, batch); err != nil {
 		return err
@@ -99,6 +100,7 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 		}
 		return err
 	}
+	w.publishIndexes(indexes)
 	w.head.CommitCount++
 	w.head.MaxPurgedStamp, w.head.MaxAppliedFormat = maxPurgedStamp, max(w.head.MaxAppliedFormat, j.maxRowFormat)
 	maps.Copy(w.positions, logs)

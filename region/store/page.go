@@ -85,7 +85,7 @@ type pageTx struct {
 	pgx.Tx
 	commitCount    int64
 	sizes          *rowcache.SizeView // nil unless the read needs the sizes of sets
-	maxCountedTags int                // the number of stored tags at which the count of a set fails with errLongCount
+	maxCountedRows int                // the number of stored tags or index entries at which a count fails with errLongCount
 }
 
 // readPage calls fill in a repeatable-read transaction, and sets the page's version vector from the same transaction.
@@ -96,14 +96,14 @@ func (s *Store) readPage(ctx context.Context, needsSizes bool, fill func(pageTx,
 	if !needsSizes {
 		return s.readPageInSlot(ctx, s.pageReadSlots, 0, fill)
 	}
-	p, err := s.readPageInSlot(ctx, s.pageReadSlots, longCountTags, fill)
+	p, err := s.readPageInSlot(ctx, s.pageReadSlots, longCountRows, fill)
 	if errors.Is(err, errLongCount) {
 		return s.readPageInSlot(ctx, s.longCountSlot, math.MaxInt, fill)
 	}
 	return p, err
 }
 
-func (s *Store) readPageInSlot(ctx context.Context, slots chan struct{}, maxCountedTags int, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
+func (s *Store) readPageInSlot(ctx context.Context, slots chan struct{}, maxCountedRows int, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
 	select {
 	case slots <- struct{}{}:
 		defer func() { <-slots }()
@@ -111,13 +111,13 @@ func (s *Store) readPageInSlot(ctx context.Context, slots chan struct{}, maxCoun
 		return p, ctx.Err()
 	}
 	var sizes *rowcache.SizeView
-	if maxCountedTags > 0 {
+	if maxCountedRows > 0 {
 		sizes = s.setSizes.OpenView()
 		defer sizes.Close()
 	}
 	err = s.withReadTxAt(ctx, func(tx pgx.Tx, commitCount int64) (err error) {
 		if p.Vector, err = readVector(ctx, tx, "select origin, applied from vector"); err == nil {
-			err = fill(pageTx{tx, commitCount, sizes, maxCountedTags}, &p)
+			err = fill(pageTx{tx, commitCount, sizes, maxCountedRows}, &p)
 		}
 		return wrapUnavailable("read records", err)
 	})

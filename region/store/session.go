@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -56,6 +57,8 @@ type Session struct {
 	unsyncedLogsStableUpTo crdt.Vector
 	membership             region.World
 	pinnedPrefixes         region.Pins
+	indexes                index.Catalog
+	indexStatements        map[int64]indexStatements // by the ID of the index
 
 	lastPartitionEndSeqs     map[string]uint64     // sequence number at which each log's last partition ends, by the log's table name
 	partitionBytesLeft       map[crdt.Origin]int64 // bytes until each log's current partition is split
@@ -119,7 +122,7 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion,
+		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion, w.loadIndexes,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/tern/v2/migrate"
 
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
@@ -56,8 +57,9 @@ type Store struct {
 	unnormalizedHandles  unnormalizedNameIndex
 	textPreloadSemaphore chan struct{} // semaphore that limits concurrent queries of PreloadTexts
 	pageReadSlots        chan struct{} // semaphore that limits concurrent multi-record reads
-	longCountSlot        chan struct{} // held by the one read that may count large sets
+	longCountSlot        chan struct{} // held by the one read that may count large sets or index ranges
 	lastDurable          atomic.Pointer[lastDurableCommit]
+	indexes              atomic.Pointer[index.Catalog]
 	databaseEncoding     atomic.Pointer[string]
 	writerPID            atomic.Uint32 // process ID of the Postgres backend of the latest session
 
@@ -90,6 +92,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	s.classes = newDataClassStores(s)
 	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})
 	s.firstRetainedSeqCache.Store(&firstSeqCache{})
+	s.indexes.Store(&index.Catalog{})
 	return s, nil
 }
 

@@ -18,7 +18,7 @@ const (
 	// maxSkippedTags bounds the deleted tags that the pages of one read skip. Each set gets an equal share.
 	maxSkippedTags = 10_000
 	countTimeout   = 30 * time.Second
-	longCountTags  = 1000 // the number of stored tags from which a count needs Store.longCountSlot
+	longCountRows  = 1000 // the number of stored tags or index entries from which a count needs Store.longCountSlot
 )
 
 var errLongCount = errors.New("a large set has not been counted")
@@ -142,9 +142,9 @@ func (s *Store) sizesOf(ctx context.Context, tx pageTx, sets []*setRead) (map[st
 	defer cancel()
 	var key string
 	var size, stored int
-	rows, _ := tx.Query(ctx, selectSetSizes, uncounted, tx.maxCountedTags)
+	rows, _ := tx.Query(ctx, selectSetSizes, uncounted, tx.maxCountedRows)
 	_, err := pgx.ForEachRow(rows, []any{&key, &size, &stored}, func() error {
-		if stored == tx.maxCountedTags {
+		if stored == tx.maxCountedRows {
 			return errLongCount
 		}
 		if sizes[key] = size; stored >= s.cfg.MinRowsToCacheSetSize {

@@ -1,0 +1,119 @@
+package index
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// Catalog lists the indexes that a database holds. Its methods do not modify it, so goroutines can share it.
+type Catalog []Stored
+
+// Stored is an index in a database. From its creation until it is stale or dropped, every transaction updates the
+// entries of the rows that it changes. The build adds the entries of all other rows.
+type Stored struct {
+	Definition
+	ID int64 `json:"id"` // distinguishes the index from earlier ones with the same definition
+	// Stale is set once rows have changed without their entries, by a snapshot or an older build. The index is then
+	// replaced by a new one.
+	Stale bool  `json:"stale"`
+	Build Build `json:"build"`
+}
+
+// Build is the progress of the scan over the rows that an index covers.
+type Build struct {
+	Done      bool      `json:"done"`
+	Last      SourceRow `json:"last"` // the row after which the scan continues
+	Rows      int       `json:"rows"`
+	TotalRows int       `json:"total_rows"` // 0 until the rows have been counted
+}
+
+// SourceRow is a stored row of an indexed class.
+type SourceRow struct {
+	Key    string `json:"key"`
+	Member string `json:"member"` // the tag or field name, if the class has any
+	Bytes  int    `json:"-"`      // the size of the value
+}
+
+// Change is what one transaction does to the catalog. If ID is 0, it creates the index. Otherwise it drops the index, or
+// is a step of its build: it adds the entries of all rows that the transaction has read, and stores Build.
+type Change struct {
+	Stored
+	Drop bool
+}
+
+// Apply returns the catalog after change. A new index gets newID.
+func (c Catalog) Apply(change Change, newID int64) Catalog {
+	c = slices.Clone(c)
+	switch at := slices.IndexFunc(c, func(s Stored) bool { return s.ID == change.ID }); {
+	case change.ID == 0:
+		return append(c, Stored{Definition: change.Definition, ID: newID})
+	case at >= 0 && change.Drop:
+		return slices.Delete(c, at, at+1)
+	case at >= 0:
+		c[at].Build = change.Build
+	}
+	return c
+}
+
+// Invalidated returns the catalog with all indexes stale.
+func (c Catalog) Invalidated() Catalog {
+	c = slices.Clone(c)
+	for i := range c {
+		c[i].Stale = true
+	}
+	return c
+}
+
+// HasStale reports whether any index may hold the values of rows that no longer exist.
+func (c Catalog) HasStale() bool {
+	return slices.ContainsFunc(c, func(s Stored) bool { return s.Stale })
+}
+
+// Find returns the current index for d. Its ID is 0 if it has not been created.
+func (c Catalog) Find(d Definition) Stored {
+	for _, s := range c {
+		if !s.Stale && s.Equal(d) {
+			return s
+		}
+	}
+	return Stored{Definition: d}
+}
+
+// Obsolete returns the indexes that are stale, or not among those wanted.
+func (c Catalog) Obsolete(wanted []Definition) Catalog {
+	return slices.DeleteFunc(slices.Clone(c), func(s Stored) bool { return !s.Stale && slices.ContainsFunc(wanted, s.Equal) })
+}
+
+// Status returns the state of each wanted index, and then of each that is still to be dropped.
+func (c Catalog) Status(wanted []Definition) (all []region.IndexStatus) {
+	for _, d := range wanted {
+		all = append(all, c.Find(d).Status())
+	}
+	for _, s := range c.Obsolete(wanted) {
+		status := s.Status()
+		status.State = region.IndexDropping
+		all = append(all, status)
+	}
+	return all
+}
+
+// Status returns the state of the index's build.
+func (s Stored) Status() region.IndexStatus {
+	status := region.IndexStatus{Name: s.Name, Class: s.Class.String(), Prefix: s.Prefix, By: s.FieldNames(), State: region.IndexReady, Percent: 100}
+	if b := s.Build; !b.Done {
+		status.State, status.Rows, status.TotalRows, status.Percent = region.IndexBuilding, b.Rows, b.TotalRows, 0
+		if b.TotalRows > 0 {
+			status.Percent = min(99, 100*b.Rows/b.TotalRows)
+		}
+	}
+	return status
+}
+
+// BuildingError is the error for a query of an index whose build has not finished.
+type BuildingError struct{ region.IndexStatus }
+
+func (e *BuildingError) Error() string {
+	return fmt.Sprintf("the index %s is being built, and is %d%% done", e.Name, e.Percent)
+}

@@ -1,0 +1,108 @@
+package index
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"strconv"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+)
+
+// Entry is the place of a record, or of one tag of a set, in an index. The zero Entry means that there is none.
+type Entry struct {
+	SortKey  string // the encoded values, followed by Key
+	Key, Tag string
+}
+
+// EntryOf returns the entry of a record. valueOf returns the JSON value of d.Fields[i], or "" if the record lacks it.
+func (d Definition) EntryOf(key string, valueOf func(i int) string) Entry {
+	encoded := make([]byte, 0, 128)
+	for i, field := range d.Fields {
+		value, ok := strings.TrimSpace(valueOf(i)), false
+		if field.Numeric {
+			encoded, ok = appendNumber(encoded, value)
+		} else if ok = strings.HasPrefix(value, `"`); ok {
+			text, _ := jsontext.AppendUnquote(nil, value) // An unpaired surrogate becomes U+FFFD.
+			encoded = appendText(encoded, string(text))
+		}
+		if !ok {
+			return Entry{}
+		}
+	}
+	return Entry{SortKey: string(encoded) + key, Key: key}
+}
+
+// ProfileEntry returns the entry of a profile with the given JSON value. Of members with one name, the last counts.
+func (d Definition) ProfileEntry(key, value string) Entry {
+	if !strings.HasPrefix(strings.TrimSpace(value), "{") {
+		return Entry{}
+	}
+	var values [MaxFields]string
+	in := jsontext.NewDecoder(strings.NewReader(value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	for _, err := in.ReadToken(); err == nil && in.PeekKind() == '"'; {
+		token, _ := in.ReadToken() // After an error, ReadValue fails too.
+		name, member := token.String(), jsontext.Value(nil)
+		member, err = in.ReadValue()
+		for i, field := range d.Fields {
+			if field.Name == name {
+				values[i] = string(member)
+			}
+		}
+	}
+	return d.EntryOf(key, func(i int) string { return values[i] })
+}
+
+// TagEntry returns the entry of one tag of a set.
+func TagEntry(key, tag string) Entry {
+	return Entry{SortKey: string(appendText(nil, tag)) + key, Key: key, Tag: tag}
+}
+
+// afterAll is greater than the first byte of any encoded value or key, because UTF-8 has no byte above 0xf4.
+const afterAll = "\xff"
+
+// appendText appends an encoding of the UTF-8 text that keeps its order, and is the prefix of no other encoding. Each
+// byte is incremented, which frees 0 as the terminator. A hash stands for the part beyond MaxValueBytes.
+func appendText(b []byte, text string) []byte {
+	for i := range min(len(text), MaxValueBytes) {
+		b = append(b, text[i]+1)
+	}
+	if len(text) <= MaxValueBytes {
+		return append(b, 0)
+	}
+	hash := sha256.Sum256([]byte(text))
+	return append(append(b, 1), hash[:16]...)
+}
+
+// maxExponent is the largest decimal exponent with which an indexed number may be written.
+const maxExponent = 999_999_999
+
+// appendNumber is like appendText for a decimal number, which it does not round. All spellings of a number have the same
+// encoding: a sign, the position of the decimal point, and the significant digits. ok is false if text is no number.
+func appendNumber(b []byte, text string) (_ []byte, ok bool) {
+	const zero, positive = 0x80, 0xc0
+	text, negative := strings.CutPrefix(text, "-")
+	exponent := 0
+	if e := strings.IndexAny(text, "eE"); e >= 0 {
+		n, err := strconv.Atoi(text[e+1:])
+		if err != nil || n > maxExponent || n < -maxExponent {
+			return b, false
+		}
+		text, exponent = text[:e], n
+	}
+	whole, fraction, _ := strings.Cut(text, ".")
+	digits := whole + fraction
+	if digits == "" || strings.Trim(digits, "0123456789") != "" {
+		return b, false
+	}
+	if digits = strings.TrimLeft(digits, "0"); digits == "" {
+		return append(b, zero), true
+	}
+	start := len(b)
+	b = binary.BigEndian.AppendUint32(append(b, positive), uint32(exponent+len(digits)-len(fraction))+1<<31)
+	b = appendText(b, strings.TrimRight(digits, "0"))
+	for i := start; negative && i < len(b); i++ {
+		b[i] = ^b[i] // Larger magnitudes come first.
+	}
+	return b, true
+}

@@ -1,0 +1,134 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/internal/bulk"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// The catalog does not raise the schema version, so a build that knows no indexes can open the database. Its commits
+// leave a session in log_head.writer that index_catalog does not list.
+const (
+	createIndexCatalog = `create table if not exists index_catalog (
+		one      boolean primary key default true check (one),
+		indexes  json   not null,
+		sessions uuid[] not null  -- the indexes are current if one of these writer sessions committed last
+	)`
+	saveIndexCatalog = `insert into index_catalog (indexes, sessions) values ($1, $2)
+		on conflict (one) do update set indexes = excluded.indexes, sessions = excluded.sessions`
+
+	// createIndexTable has the table vacuumed early, because a query for the highest counters passes the dead entries of
+	// all their earlier values. It turns statistics off, because their samples would outlive an erasure.
+	createIndexTable = `do $$ begin
+		create table %[1]s (sort_key bytea primary key, key text collate "C" not null, tag text collate "C" not null)
+			with (autovacuum_vacuum_scale_factor = 0.02);
+		alter table %[1]s alter sort_key set statistics 0, alter key set statistics 0, alter tag set statistics 0;
+	end $$`
+)
+
+func indexTable(id int64) string { return fmt.Sprint("index_entries_", id) }
+
+// indexStatements change the entries of one index.
+type indexStatements struct{ insert, delete *bulk.Statement }
+
+// Indexes returns the catalog as of the last commit. It does not query the database.
+func (s *Store) Indexes() index.Catalog { return *s.indexes.Load() }
+
+// loadIndexes reads the catalog, and marks the indexes as stale if an older build has written since.
+func (w *Session) loadIndexes(ctx context.Context) error {
+	catalog, current := index.Catalog{}, false
+	_, err := w.conn.Exec(ctx, createIndexCatalog)
+	if err == nil {
+		err = w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) from index_catalog", w.previousSessionID).Scan(&catalog, &current)
+	}
+	if !current {
+		catalog = catalog.Invalidated()
+	}
+	if err == nil && len(catalog) > 0 {
+		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, []uuid.UUID{w.previousSessionID, w.id})
+	}
+	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
+		return wrapUnavailable("read the catalog of indexes", err)
+	}
+	w.publishIndexes(catalog)
+	return nil
+}
+
+// publishIndexes makes a committed catalog current.
+func (w *Session) publishIndexes(catalog index.Catalog) {
+	statements := map[int64]indexStatements{}
+	for _, ix := range catalog {
+		s, known := w.indexStatements[ix.ID]
+		if table := indexTable(ix.ID); !known {
+			s = indexStatements{bulk.Upsert(table, "sort_key bytea", "key text, tag text"), bulk.Delete(table, "sort_key bytea")}
+		}
+		statements[ix.ID] = s
+	}
+	w.indexes, w.indexStatements = catalog, statements
+	w.store.indexes.Store(&catalog)
+}
+
+// queueIndexWrites queues the changes of index entries and of the catalog. It returns the new catalog, or nil if that
+// does not change.
+func (w *Session) queueIndexWrites(b *bulk.Batch, rows *state.Rows) index.Catalog {
+	change := rows.IndexChange
+	for _, ix := range w.indexes {
+		statements := w.indexStatements[ix.ID]
+		rows.ForEachIndexChange(ix, func(removed, added index.Entry) {
+			if removed.SortKey != "" {
+				b.Add(statements.delete, removed.SortKey)
+			}
+			if added.SortKey != "" {
+				b.Put(statements.insert, change == nil, added.SortKey, added.Key, added.Tag)
+			}
+		})
+	}
+	newID := w.head.CommitCount + 1
+	switch {
+	case change == nil:
+		return nil
+	case change.ID == 0:
+		b.Queue(fmt.Sprintf(createIndexTable, indexTable(newID)))
+	case change.Drop:
+		b.Queue("drop table if exists " + indexTable(change.ID))
+	}
+	return w.queueIndexCatalog(b, w.indexes.Apply(*change, newID))
+}
+
+// queueIndexCatalog queues a statement that stores catalog, and returns catalog.
+func (w *Session) queueIndexCatalog(b *bulk.Batch, catalog index.Catalog) index.Catalog {
+	b.Queue(saveIndexCatalog, catalog, []uuid.UUID{w.id})
+	return catalog
+}
+
+// IndexSourceRows returns up to limit stored rows that d covers, starting after the given one. They include the rows of
+// deleted records. A tag or counter is listed once for each log that has written it.
+func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error) {
+	member, order, size := "''", "key", "0"
+	if column := memberColumnsOf(d.Class).nameExpr; column != "" {
+		member, order = column, "key, "+column
+	}
+	layout := s.classes.layoutOf(d.Class)
+	if d.Class == region.Profile || d.Class == region.Prefs {
+		size = "coalesce(octet_length(value), 0)"
+	}
+	comparison := ">"
+	if after.Key == "" {
+		comparison, after.Key = ">=", d.Prefix
+	}
+	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select * from (
+		select key, %[1]s, %[2]s from %[3]s where (key, %[1]s) %[4]s ($1, $2) order by %[5]s limit (select $3::bigint)) page where starts_with(key, $4)`,
+		member, size, layout.table, comparison, order), after.Key, after.Member, limit, d.Prefix)
+	var page []index.SourceRow
+	var row index.SourceRow
+	_, err := pgx.ForEachRow(rows, []any{&row.Key, &row.Member, &row.Bytes}, func() error { page = append(page, row); return nil })
+	return page, wrapUnavailable("list the rows for an index", err)
+}

@@ -1,0 +1,123 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
+)
+
+// QueryIndex returns the first page of the records in scan. The page ends early once they exceed maxBytes, or
+// scan.MaxSkipped is reached. Page.Next is a cursor. An item of an index of tags has the one tag as its member,
+// and does not count towards maxBytes. The error is an *index.BuildingError until the index is complete.
+func (s *Store) QueryIndex(ctx context.Context, scan index.Scan, maxBytes int) (region.Page, error) {
+	return s.readIndex(ctx, scan, false, func(tx pageTx, entriesSQL string, p *region.Page) error {
+		entries, last, err := visibleEntries(ctx, tx, entriesSQL, scan)
+		if err == nil {
+			p.Items, err = s.classes.layoutOf(scan.Class).readIndexed(ctx, tx, entries[:min(len(entries), scan.Limit)], maxBytes)
+		}
+		if err == nil && len(p.Items) < len(entries) {
+			last = entries[len(p.Items)-1].SortKey
+		}
+		if last != "" {
+			p.More, p.Next = true, scan.Cursor(last)
+		}
+		return err
+	})
+}
+
+// CountIndex returns the number of records in scan, and a page that has only a version vector.
+func (s *Store) CountIndex(ctx context.Context, scan index.Scan) (count int, p region.Page, err error) {
+	var scanned int
+	p, err = s.readIndex(ctx, scan, true, func(tx pageTx, entriesSQL string, _ *region.Page) error {
+		err := tx.QueryRow(ctx, "select count(*) filter (where visible), count(*) from ("+entriesSQL+") entries",
+			scanArguments(scan, min(tx.maxCountedRows, index.MaxCountedEntries+1))...).Scan(&count, &scanned)
+		if err == nil && scanned == tx.maxCountedRows {
+			return errLongCount
+		}
+		return err
+	})
+	if scanned > index.MaxCountedEntries {
+		err = index.ErrTooManyToCount
+	}
+	return count, p, err
+}
+
+// readIndex calls fill with a query for the entries of scan, if the index is complete in the snapshot of the read.
+func (s *Store) readIndex(ctx context.Context, scan index.Scan, counts bool, fill func(tx pageTx, entriesSQL string, p *region.Page) error) (region.Page, error) {
+	var ix index.Stored
+	p, err := s.readPage(ctx, counts, func(tx pageTx, p *region.Page) error {
+		var catalog index.Catalog
+		err := tx.QueryRow(ctx, "select (select indexes from index_catalog where one)").Scan(&catalog)
+		if ix = catalog.Find(scan.Definition); err != nil || !ix.Build.Done {
+			return err
+		}
+		return fill(tx, s.classes.layoutOf(scan.Class).selectEntriesSQL(indexTable(ix.ID), scan.Descending), p)
+	})
+	if err == nil && !ix.Build.Done {
+		err = &index.BuildingError{IndexStatus: ix.Status()}
+	}
+	return p, err
+}
+
+// selectEntriesSQL returns a query that takes scanArguments. The column "visible" is false for an entry of an expired
+// record or a soft-deleted tag. There are usually none, which the query checks once. The lateral join keeps Postgres
+// from planning a parallel scan.
+func (l *tableLayout) selectEntriesSQL(table string, descending bool) string {
+	visible := fmt.Sprintf("(coalesce((select min(value) from life where %s) > $3, true) or coalesce((%s) > $3, true))", whereIsExpiryRow, l.expirySQL("e.key"))
+	if l.class == region.Tags {
+		visible += " and (not exists (select from life where class = 'tags' and " + whereSoftDeleteMarker + ")" +
+			" or exists (select from tags where key = e.key and tag = e.tag and " + whereTagNotDeleted + " offset 0))"
+	}
+	order := "asc"
+	if descending {
+		order = "desc"
+	}
+	return fmt.Sprintf(`select e.*, %s as visible from (select $1::bytea offset 0) asked(low), lateral (
+		select * from %s where sort_key >= low and sort_key < $2 order by sort_key %s limit $4) e`, visible, table, order)
+}
+
+func scanArguments(scan index.Scan, maxEntries int) []any {
+	return []any{[]byte(scan.From), []byte(scan.Below), string(region.ExpiryAt(scan.Now)), maxEntries}
+}
+
+// visibleEntries returns up to scan.Limit+1 entries. If it reaches scan.MaxSkipped, it also returns the last sort key
+// that it examined.
+func visibleEntries(ctx context.Context, tx pgx.Tx, entriesSQL string, scan index.Scan) (entries []index.Entry, stoppedAt string, err error) {
+	rows, _ := tx.Query(ctx, `select * from (select *, row_number() over (rows unbounded preceding) = $4 as last from (`+entriesSQL+`) entries) numbered
+		where visible or last limit $5`, append(scanArguments(scan, scan.Limit+1+scan.MaxSkipped), scan.Limit+1)...)
+	var (
+		sortKey       []byte
+		key, tag      string
+		visible, last bool
+	)
+	_, err = pgx.ForEachRow(rows, []any{&sortKey, &key, &tag, &visible, &last}, func() error {
+		if visible {
+			entries = append(entries, index.Entry{SortKey: string(sortKey), Key: key, Tag: tag})
+		}
+		if last {
+			stoppedAt = string(sortKey)
+		}
+		return nil
+	})
+	return entries, stoppedAt, err
+}
+
+// readIndexed reads the records of entries in order, until they exceed maxBytes.
+func (l *tableLayout) readIndexed(ctx context.Context, tx pgx.Tx, entries []index.Entry, maxBytes int) (items []region.Item, err error) {
+	var keys []string
+	for _, e := range entries {
+		if l.class == region.Tags {
+			items = append(items, region.Item{Ref: region.Ref{Class: l.class, Key: e.Key}, Exists: true, Members: []region.Field{{Name: e.Tag}}})
+		} else {
+			keys = append(keys, e.Key)
+		}
+	}
+	if len(keys) > 0 {
+		items, _, err = l.readRecords(ctx, tx, keys, maxBytes)
+	}
+	return items, err
+}
