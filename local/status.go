@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region"
 )
 
 func statusCommand() *cli.Command {
@@ -80,7 +81,25 @@ func printStatusTable(out io.Writer, processes []stack.ProcessStatus) {
 		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, replaceControlChars(p.StateReason)})
 	}
 	t.Render()
+	printIndexes(out, processes)
 	printRemedies(out, processes)
+}
+
+// printIndexes prints the state of each secondary index in each region, if there are any.
+func printIndexes(out io.Writer, processes []stack.ProcessStatus) {
+	t := newTable(out, "index", "region", "class", "prefix", "by", "state")
+	for _, p := range processes {
+		for _, ix := range p.Indexes {
+			if ix.State == region.IndexBuilding {
+				ix.State += fmt.Sprintf(", %d%%", ix.Percent)
+			}
+			t.AppendRow(table.Row{ix.Name, strings.TrimPrefix(p.Name, "region-"), ix.Class, ix.Prefix, strings.Join(ix.By, ", "), ix.State})
+		}
+	}
+	if t.Length() > 0 {
+		t.SortBy([]table.SortBy{{Name: "index", Mode: table.Asc}, {Name: "region", Mode: table.Asc}})
+		t.Render()
+	}
 }
 
 // printRemedies prints the suggested fix for each reported problem. Identical fixes are printed once, with the names of

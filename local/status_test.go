@@ -4,13 +4,17 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"maps"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -57,5 +61,39 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 	out.Reset()
 	if err := run(t.Context(), &out, services, "status", "--wait", "30s"); err != nil || !strings.Contains(out.String(), "router-eu") {
 		t.Errorf("services on loopback: %v\n%s", err, &out)
+	}
+}
+
+func TestUp_AddsChangesAndRemovesAnIndex(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	root, s := startWorld(t, &out)
+	before, _ := s.Pids()
+	for _, field := range []string{"country", "city", ""} {
+		stacktest.EditTopology(t, root, func(topo *topology.Topology) {
+			topo.Indexes = nil
+			if field != "" {
+				topo.Indexes = topology.Indexes{{Name: "places", Class: region.Prefs, Fields: []index.Field{{Name: field}}}}
+			}
+		})
+		if err := run(t.Context(), io.Discard, root, "up"); err != nil {
+			t.Fatal(err)
+		}
+		want := len(s.Topology().Regions)
+		if field == "" {
+			want = 0
+		}
+		ready := regexp.MustCompile(`places\W+(us|eu)\W+prefs\W+` + field + `\W+ready`)
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
+			out.Reset()
+			err := run(t.Context(), &out, root, "status")
+			if err != nil || len(ready.FindAllString(out.String(), -1)) != want || strings.Count(out.String(), "places") != want {
+				return fmt.Sprintf("with an index by %q, status returns %v, and prints\n%s", field, err, &out)
+			}
+			return ""
+		})
+	}
+	if after, err := s.Pids(); err != nil || !maps.Equal(before, after) {
+		t.Errorf("the processes were %v, and are %v, %v", before, after, err)
 	}
 }

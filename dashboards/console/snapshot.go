@@ -49,6 +49,7 @@ type Region struct {
 	VersionVector      string                `json:"version_vector"`
 	BlockedOn          map[string]string     `json:"blocked_on,omitempty"`
 	Problems           []region.Problem      `json:"problems,omitempty"`
+	Indexes            []region.IndexStatus  `json:"indexes,omitempty"`
 	Peers              []PeerStatus          `json:"peers"`
 	Reads              TrafficStats          `json:"reads"`
 	Writes             TrafficStats          `json:"writes"`

@@ -57,7 +57,8 @@ func run(w *world, login time.Duration) (err error) {
 }
 
 // topology retains logs and idempotency keys only briefly, so that an erasure completes within a minute.
-const topology = "regions: [{name: us}, {name: eu}, {name: ap}]\nports: %d\nretention: {log_age: 30s, idempotency: 30s}\n"
+const topology = "regions: [{name: us}, {name: eu}, {name: ap}]\nports: %d\nretention: {log_age: 30s, idempotency: 30s}\n" +
+	"indexes: {accounts_by_name: {class: prefs, prefix: account/, by: [name]}}\n"
 
 // world runs a Pangea deployment on this machine for the demo. A real application does not need it.
 type world struct {

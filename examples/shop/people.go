@@ -48,15 +48,14 @@ type person struct {
 	Blocked  bool   `json:"blocked,omitempty"`
 }
 
-// showPeople lists the ten accounts after the form's name "after".
+// showPeople lists the ten accounts after the form's name "after". From is inclusive, so a space is added to skip that name.
 func showPeople(ctx context.Context, v *visit) (any, error) {
 	var ids []string
-	for name, err := range v.List(ctx, client.ClassHandle, client.Range{Prefix: "name/", After: "name/" + v.form("after"), PageSize: 10}) {
+	for account, err := range v.Query(ctx, "accounts_by_name", client.IndexQuery{From: v.form("after") + " ", Limit: 10}) {
 		if err != nil {
 			return nil, err
-		} else if ids = append(ids, name.Claimant); len(ids) == 10 {
-			break
 		}
+		ids = append(ids, account.Key[len("account/"):])
 	}
 	return v.readPeople(ctx, ids)
 }

@@ -51,7 +51,7 @@ func TestShop_IsShort(t *testing.T) {
 func TestTutorial_QuotesTheShop(t *testing.T) {
 	words := func(text string) string { return strings.Join(strings.Fields(text), " ") }
 	shop := words(source(t))
-	for _, quote := range blocks(t, "go|sql") {
+	for _, quote := range blocks(t, "go|sql|yaml") {
 		if !strings.Contains(shop, words(quote)) {
 			t.Errorf("the shop does not have:\n%s", quote)
 		}

@@ -66,6 +66,7 @@ func (s *Stack) fetchRemoteStatus(ctx context.Context) []ProcessStatus {
 	}
 	for i, p := range read {
 		if p != nil {
+			all[i].Indexes = p.Indexes
 			all[i].setProblems(append(p.selfReportedProblems(), byName.networkProblems(s.topo, p)...))
 		}
 	}

@@ -39,7 +39,9 @@ func (s processSettings) encodeYAML() (string, error) {
 
 // regionSettings returns the settings that the process of region r depends on.
 func regionSettings(r topology.Region, world topology.Topology) processSettings {
-	return processSettings{world.StartupSettings(r.Name), topologyAsReloadableSetting(topologySubsetForPeering(world))}
+	needed := topologySubsetForPeering(world)
+	needed.Indexes = world.Indexes
+	return processSettings{world.StartupSettings(r.Name), topologyAsReloadableSetting(needed)}
 }
 
 // topologySubsetForPeering returns the subset of the topology that a region or witness needs to work with its peers.

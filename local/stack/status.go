@@ -24,7 +24,8 @@ type ProcessStatus struct {
 	StateReason string `json:"reason,omitempty"` // why the process is not ready or is degraded; for a router, also a failover to another region
 	LogLocation string `json:"log"`              // path of the log file or, for a remote process, the command that prints its log
 
-	Problems []region.Problem `json:"problems,omitempty"`
+	Problems []region.Problem     `json:"problems,omitempty"`
+	Indexes  []region.IndexStatus `json:"indexes,omitempty"`
 }
 
 type State string
@@ -53,7 +54,7 @@ func (s *Stack) Status(ctx context.Context) ([]ProcessStatus, error) {
 		g.Go(func() (err error) {
 			all[i], err = s.statusOf(ctx, p)
 			if all[i].State == StateReady || all[i].State == StateNotReady {
-				all[i].setProblems(s.fetchProblems(ctx, all[i]))
+				s.addReportedStatus(ctx, &all[i])
 			}
 			return err
 		})
@@ -82,9 +83,10 @@ func (s *Stack) statusOf(ctx context.Context, p processSpec) (ProcessStatus, err
 	return status, nil
 }
 
-// fetchProblems returns the problems that a local process reports. It ignores network problems, because on one machine
-// only `pangea chaos` causes them.
-func (s *Stack) fetchProblems(ctx context.Context, p ProcessStatus) (found problemList) {
+// addReportedStatus adds the problems and indexes that a local process reports to p. It ignores network problems, because
+// on one machine only `pangea chaos` causes them.
+func (s *Stack) addReportedStatus(ctx context.Context, p *ProcessStatus) {
+	var found problemList
 	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
 	for _, server := range s.statusEndpoints() {
@@ -93,13 +95,12 @@ func (s *Stack) fetchProblems(ctx context.Context, p ProcessStatus) (found probl
 		}
 		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(s.topo))
 		if err == nil {
-			return read.selfReportedProblems()
-		}
-		if _, reason := processStateFromError(err); p.State == StateReady {
+			found, p.Indexes = read.selfReportedProblems(), read.Indexes
+		} else if _, reason := processStateFromError(err); p.State == StateReady {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}
 	}
-	return found
+	p.setProblems(found)
 }
 
 // Alive reports whether the named process exists, ready or not.

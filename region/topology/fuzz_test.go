@@ -11,6 +11,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("regions: [{name: us}, {name: eu, removed: true}, {name: ap}]\nports: 100\npins: {007: us}\ntrust: t\nwitness: {}\n")
 	f.Add("regions:\n- name: us\n- name: eu\nhandles: {shards: 4, owners: {us: '0,2', eu: '1,3-3'}}\nnats: {url: {us: 'tls://a:1,b:2'}}\nrtt: {us-eu: 1s}\n")
 	f.Add("regions: !a b")
+	f.Add("regions: [{name: us}]\nindexes: {a: {class: prefs, prefix: p, by: [b, c: number]}}")
 	f.Fuzz(func(t *testing.T, content string) {
 		world, err := topology.Parse("topology.yaml", []byte(content))
 		if err != nil {

@@ -7,7 +7,7 @@ import "time"
 func (t *Topology) StartupSettings(region string) Topology {
 	fixed := *t
 	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, LinkProxies{}, HandleSharding{}, Router{}
-	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.PinsToRemove = nil, 0, nil, nil, nil
+	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.PinsToRemove, fixed.Indexes = nil, 0, nil, nil, nil, nil
 	if _, clustered := t.Cluster(region); !clustered {
 		fixed.NATS = NATSClusters{}
 	}

@@ -41,6 +41,8 @@ type Topology struct {
 	// PinsToRemove lists the key prefixes that are no longer restricted to one region. Deleting a prefix from Pins is
 	// not enough, because regions remember their pins.
 	PinsToRemove region.Pins `yaml:"unpin,omitempty"`
+	// Indexes are local to each region, so they are no part of World.
+	Indexes Indexes `yaml:"indexes,omitempty"`
 	// Origins lists the web origins that may send cross-origin requests (CORS).
 	Origins []string `yaml:"origins,omitempty"`
 }

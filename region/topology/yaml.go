@@ -68,6 +68,9 @@ func (r *yamlLiteralChecker) visitKey(n *ast.MappingValueNode) {
 	if value := n.Value.GetToken(); value.Type == token.ImplicitNullType && (key.Value == "witness" || key.Value == "listeners") {
 		r.err = errorAt(n.Key, key.Value+" is empty: write "+key.Value+": {}, or remove the line")
 	}
+	if key.Value == "prefix" && (n.Value.Type() == ast.IntegerType || n.Value.Type() == ast.FloatType || n.Value.Type() == ast.BoolType) {
+		n.Value = ast.String(n.Value.GetToken()) // YAML would read the prefix 1.0 as 1.
+	}
 	switch n.Key.(type) {
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NullNode, *ast.InfinityNode, *ast.NanNode:
 		name := ast.String(token.String(key.Value, key.Origin, key.Position))

@@ -16,6 +16,15 @@ export class Regions {
 /** @param {{detail: string, remedy: string}} problem as /status has it */
 const problemItem = problem => element('li', {}, element('b', {}, problem.detail), problem.remedy)
 
+/** @param {{name: string, class: string, prefix: string, by: string[], state: string, percent: number}} index as /status has it */
+function indexItem(index) {
+  const state = index.state === 'building'
+    ? [`building, ${index.percent}% `, element('progress', { max: '100', value: String(index.percent), 'aria-label': `Build of ${index.name}` })]
+    : [index.state]
+  return element('div', { title: `${index.class} ${index.prefix}* by ${index.by.join(', ')}` },
+    element('dt', {}, 'index'), element('dd', {}, `${index.name}: `, ...state))
+}
+
 class Card {
   constructor(name, number, faults) {
     this.name = name
@@ -24,8 +33,9 @@ class Card {
     this.button.addEventListener('click', () => faults.do(this.button, this.alive ? 'kill' : 'start', name))
     this.values = {}
     this.problems = element('ul', { class: 'problems' })
+    this.indexes = element('dl', { class: 'indexes' })
     const head = element('div', { class: 'head' }, element('h3', {}, name), this.state, this.button)
-    this.root = element('article', { class: `card c${number}`, 'aria-label': `Region ${name}` }, head, this.problems, this.speed(), this.list())
+    this.root = element('article', { class: `card c${number}`, 'aria-label': `Region ${name}` }, head, this.problems, this.speed(), this.list(), this.indexes)
   }
 
   // speed creates the table of request rates and latencies.
@@ -55,6 +65,7 @@ class Card {
     attribute(this.root, 'data-state', state)
     text(this.state, region.error ? `✕ ${region.error}` : region.ready ? (region.isolated ? '✓ serves, isolated' : '✓ serves') : `… ${region.reason}`)
     redraw(this.problems, region.problems, () => (region.problems ?? []).map(problemItem))
+    redraw(this.indexes, region.indexes, () => (region.indexes ?? []).map(indexItem))
     this.updateButtons()
     for (const kind of ['writes', 'reads']) {
       text(this.values[kind + 'rate'], this.alive ? rate(region[kind].per_second) : '–')
