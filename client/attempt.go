@@ -64,6 +64,9 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 		read = e.parseErasureResponse
 	}
 	response, err = read(resp, body)
+	if strings.HasPrefix(r.Path, "/index/") && errors.Is(err, request.Reason("no-route")) {
+		err = fmt.Errorf("%w: the region at %s knows no indexes", ErrOlderBuild, e.address)
+	}
 	e.setAvailable(!errors.Is(err, request.NotReady))
 	return response, resp.StatusCode, outcomeOfError(err), err
 }

@@ -36,7 +36,7 @@ type call struct {
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
 	olderBuilds := 0          // the number of endpoints whose build does not support the request
-	var regionalRefusal error // a refusal that another region might not repeat: an unknown erasure, or too little stock
+	var regionalRefusal error // a refusal that another region might not repeat: a missing erasure or index, or too little stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return response, false, nil
@@ -68,8 +68,10 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			if olderBuilds, t.lastErr = olderBuilds+1, cmp.Or(t.lastErr, err); olderBuilds == len(t.endpoints) && t.unknownOutcomeErr == nil {
 				return response, true, err
 			}
-		case t.isErasure() && errors.Is(err, ErrNotFound):
+		case t.isErasure() && errors.Is(err, ErrNotFound), errors.Is(err, ErrIndexBuilding):
 			regionalRefusal = err
+		case errors.Is(err, ErrNoIndex):
+			regionalRefusal = cmp.Or(regionalRefusal, err)
 		case errors.Is(err, ErrEscrowUnavailable):
 			regionalRefusal, t.lastErr = cmp.Or(regionalRefusal, err), err
 		case outcome == outcomeFinal:

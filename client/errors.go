@@ -38,6 +38,10 @@ const (
 	// ErrErased means that a write was refused because its key, name or claimant is being erased (see Client.Erase).
 	// Writes are accepted again when every region has deleted the data.
 	ErrErased = request.Reason("erased")
+	// ErrNoIndex means that no reachable region has an index of that name.
+	ErrNoIndex = request.Reason("no-index")
+	// ErrIndexBuilding means that no reachable region has finished building the index.
+	ErrIndexBuilding = request.Reason("index-building")
 	// ErrOlderBuild means that the request had no effect, because the region or router named in the error runs a build
 	// that does not support it.
 	ErrOlderBuild = request.Reason("older-build")

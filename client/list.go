@@ -51,10 +51,17 @@ func (s *Session) ListItems(ctx context.Context, class Class, of Range, maxTags 
 			maps.Copy(elsewhere, p.OmittedPinnedPrefixes)
 			rest.After, region, more = p.NextCursor, p.NextPageRegion, p.NextCursor != ""
 		}
-		if len(elsewhere) > 0 {
-			yield(Item{}, fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, elsewhere))
+		if err := omittedPrefixesError(elsewhere); err != nil {
+			yield(Item{}, err)
 		}
 	}
+}
+
+func omittedPrefixesError(homes map[string]string) error {
+	if len(homes) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, homes)
 }
 
 // fetchPage reads one page of a listing from the given region. If region is "", it chooses one that stores the keys.

@@ -45,12 +45,12 @@ func (p *pinnedPrefixCache) homeRegionOf(keys ...string) string {
 	return ""
 }
 
-// routingKeyFromPath returns the record key in a request path. It returns "" for a batch or a unique name.
+// routingKeyFromPath returns the record key in a request path. It returns "" for a batch, an index or a unique name.
 func routingKeyFromPath(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
-	if err != nil || class == "handle" {
+	if err != nil || class == "handle" || class == "index" {
 		return ""
 	}
 	return key

@@ -28,6 +28,8 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 	}[f.missingFormat]
 	if f.isChangeFeed {
 		unknown = "feed of changes"
+	} else if f.isIndexQuery() {
+		unknown = "indexes"
 	}
 	return refusal{503, "unavailable", "Nothing was done: region " + region + " runs an older build, which knows no " + unknown +
 		", and no other region can take the request. Repeat it when that region is upgraded."}

@@ -21,7 +21,7 @@ import (
 // findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
 // the region's name, or "" for both. It returns an error if the key is malformed.
 func findPinnedPrefix(pins data.Pins, path recordpath.Path) (prefix, homeRegion string, err error) {
-	if path.Root == data.Handle.String() || path.Root == "conflicts" || path.Root == "erasures" && uuid.Validate(path.EscapedKey) == nil {
+	if path.Root == data.Handle.String() || path.Root == "index" || path.Root == "conflicts" || path.Root == "erasures" && uuid.Validate(path.EscapedKey) == nil {
 		return "", "", nil // these routes have no key that could be pinned to a region
 	}
 	key, err := path.Key()
@@ -42,6 +42,10 @@ func patternsByRoute() map[recordpath.Route]string {
 
 func (f *proxyRequest) parsedPath() recordpath.Path {
 	return recordpath.Parse(string(f.req.Method()), f.path)
+}
+
+func (f *proxyRequest) isIndexQuery() bool {
+	return f.parsedPath().Route == recordpath.Route{Root: "index", Parts: 2}
 }
 
 func (f *proxyRequest) rawQuery() string {
@@ -141,16 +145,21 @@ func (f *proxyRequest) filtersByPinnedKeys(region string) bool {
 	})
 }
 
-// listsPinnedKeys reports whether a list request names a pinned key, or covers keys pinned to region.
+// listsPinnedKeys reports whether a list or a query of an index may name a pinned key, or cover keys pinned to region.
 func (f *proxyRequest) listsPinnedKeys(region string) bool {
-	for _, class := range data.Classes() {
-		if class.Pinnable() && f.path == "/"+class.String() {
-			r, err := api.ParseListQuery(class, f.rawQuery())
-			homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
-			return err != nil || f.Pins().IsPinned(class, r.Prefix) || f.Pins().IsPinned(class, r.After) || slices.Contains(homes, region)
-		}
+	var r data.Range
+	var err error
+	if f.isIndexQuery() {
+		var q api.IndexRequest
+		q, err = api.ParseIndexRequest(f.table.topology.IndexDefinitions(), f.parsedPath().EscapedKey, f.rawQuery())
+		r = data.Range{Class: q.Class, Prefix: q.Prefix, After: q.CursorKey(q.Query.After)}
+	} else if class := data.ClassNamed(f.path[1:]); class != 0 && class.Pinnable() {
+		r, err = api.ParseListQuery(class, f.rawQuery())
+	} else {
+		return false
 	}
-	return false
+	homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
+	return err != nil || f.Pins().IsPinned(r.Class, r.Prefix) || f.Pins().IsPinned(r.Class, r.After) || slices.Contains(homes, region)
 }
 
 // anyBodyLineMatches reports whether matches returns true for some line of the body. It also returns true if the body cannot be

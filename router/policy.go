@@ -74,6 +74,8 @@ const (
 	outcomeNotSent           attemptOutcome = iota // nothing of the request was sent: no effect
 	outcomeNotReady                                // 503, the region is not ready; the request had no effect
 	outcomeOlderBuild                              // the request was not sent, because the region's older build would misinterpret it
+	outcomeNoIndex                                 // 404, the region is healthy but lacks the index
+	outcomeIndexBuilding                           // 503, the region is healthy but is still building the index
 	outcomeNotCaughtUp                             // 503, the region is behind the required version vector; the request had no effect
 	outcomeUnavailable                             // 503 for another reason that may be specific to the region; the request had no effect
 	outcomeEscrowUnavailable                       // 503, the region is healthy but holds too few stock units; the request had no effect
@@ -84,6 +86,7 @@ const (
 
 var outcomeNames = [...]string{
 	outcomeNotSent: "refused", outcomeNotReady: "not_ready", outcomeOlderBuild: "older_build", outcomeNotCaughtUp: "not_caught_up", outcomeUnavailable: "unavailable",
+	outcomeNoIndex: "no_index", outcomeIndexBuilding: "index_building",
 	outcomeEscrowUnavailable: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeConnBroken: "broken", outcomeFinal: "answered",
 }
 
@@ -93,7 +96,7 @@ func (o attemptOutcome) String() string { return outcomeNames[o] }
 // retried only once, because its cause often affects all regions.
 func mayRetry(o attemptOutcome, safeToRetry bool, errorResponses int) bool {
 	switch o {
-	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
+	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild, outcomeNoIndex, outcomeIndexBuilding:
 		return true
 	case outcomeNotCaughtUp, outcomeUnavailable, outcomeEscrowUnavailable:
 		return errorResponses == 0

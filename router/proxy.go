@@ -207,8 +207,11 @@ func (f *proxyRequest) attempt(t destination) *response {
 	} else {
 		a.outcome = a.classify()
 	}
-	if f.isChangeFeed && err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound {
+	if err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound && (f.isChangeFeed || f.isIndexQuery()) {
 		a.outcome = outcomeOlderBuild
+		if !f.isChangeFeed && parseProblem(a.bufferedBody).Name() != "no-route" {
+			a.outcome = outcomeNoIndex
+		}
 	}
 	f.updateHealth(a, err, begun)
 	return a

@@ -97,6 +97,8 @@ func (a *response) classify() attemptOutcome {
 			return outcomeNotReady
 		case "not-caught-up":
 			return outcomeNotCaughtUp
+		case "index-building":
+			return outcomeIndexBuilding
 		case "reserved": // another batch has reserved the unique name, so every region would respond the same way
 			return outcomeFinal
 		case "rights-away":

@@ -28,6 +28,8 @@ type Response struct {
 	Items                 json.RawMessage   `json:"items"` // the records of one page of a listing
 	NextCursor            string            `json:"next"`
 	NextPageRegion        string            `json:"next_region"`
+	Count                 int               `json:"count"`
+	HomeRegion            string            `json:"home"` // the region to which the whole prefix of an index is pinned
 	OmittedPinnedPrefixes map[string]string `json:"pinned"`
 
 	HeaderVector string        `json:"-"` // the X-Version-Vector header, which the server abbreviates if it is very long

@@ -115,6 +115,7 @@ func (c Config) withDefaults() Config {
 type Backends struct {
 	Writer    Writer
 	Reader    Reader
+	Indexes   IndexReader
 	Positions ReplicationProgress
 	Handles   *handles.Handles
 	Escrow    *escrow.Manager

@@ -24,7 +24,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		"Snapshots that peers asked for, by what became of them: sent, broken off, or refused.", "result")
 	m := &metrics{
 		latency: metric.HistogramVec(reg, "pangea_request_seconds",
-			"Time to serve reads and writes, by class of data (or batch, or read) and kind: read, write, or page for several records.",
+			"Time to serve reads and writes, by class of data (or batch, read or index) and kind: read, write, or page for several records.",
 			[]float64{
 				.0005, .001, .002, .003, .004, .006, .008, .01, .015, .02, .03, .04, .06, .08,
 				.1, .15, .2, .3, .5, 1, 2, 5,
@@ -42,7 +42,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	if reg != nil {
 		reg.MustRegister(m.digests)
 	}
-	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, problemEscrowUnavailable, problemUnknownOutcome, problemNotAcknowledged} {
+	for _, k := range []problemType{problemInternal, problemBusy, problemUnavailable, problemNotReady, problemNotCaughtUp, problemOwnerUnavailable, problemHandleReserved, problemEscrowUnavailable, problemIndexBuilding, problemUnknownOutcome, problemNotAcknowledged} {
 		m.errorResponses.WithLabelValues(k.name)
 	}
 	return m

@@ -33,7 +33,7 @@ func isConditionalHeader(name, value []byte) bool {
 	return bytes.HasPrefix(name, []byte("If-")) && len(value) > 0
 }
 
-// allowedQueryParameters returns the query parameters that a route accepts. It does not cover the list routes, /changes and
+// allowedQueryParameters returns the query parameters that a route accepts. It does not cover lists, /index, /changes and
 // /ticket, whose handlers validate their queries themselves.
 func allowedQueryParameters(method, root, rest string) []string {
 	switch {
@@ -71,7 +71,7 @@ func checkQuery(method, uri string, isWrite bool) error {
 	path, query, _ := strings.Cut(uri, "?")
 	root, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	switch {
-	case query == "", root == "changes", root == "ticket", rest == "" && region.ClassNamed(root) != 0:
+	case query == "", root == "index", root == "changes", root == "ticket", rest == "" && region.ClassNamed(root) != 0:
 		return nil
 	case root == "erasures":
 		return problemMalformed.withDetail("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")

@@ -28,6 +28,7 @@ var (
 	problemCrossOrigin             = problemType{403, "cross-origin", "The request comes from another site"}
 	problemNoRoute                 = problemType{404, "no-route", "There is no such route"}
 	problemRecordNotFound          = problemType{404, "absent", "Nothing is stored under this key"}
+	problemNoIndex                 = problemType{404, "no-index", "There is no such index"}
 	problemWrongMethod             = problemType{405, "wrong-method", "The route has no such method"}
 	problemHandleTaken             = problemType{409, "taken", "The handle is already claimed"}
 	problemKeyBeingErased          = problemType{409, "erased", "The key is being erased"}
@@ -60,6 +61,7 @@ var (
 	problemOwnerUnavailable        = problemType{503, "owner-away", "The region that owns the handle is unavailable"}
 	problemHandleReserved          = problemType{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
 	problemEscrowUnavailable       = problemType{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
+	problemIndexBuilding           = problemType{503, "index-building", "The index is being built"}
 	problemUnknownOutcome          = problemType{504, "unknown-outcome", "The outcome is unknown"}
 	problemNotAcknowledged         = problemType{504, "not-acknowledged", "The write was not acknowledged in time"}
 )
@@ -82,6 +84,7 @@ type problem struct {
 	pinnedPrefix, homeRegion     string  // for a key pinned to another region: the pinned prefix, and that region
 	currentText                  *string // current text, reported when an edit's base version is too old
 	currentValue                 string  // JSON of a record that If-Match has found changed
+	indexStatus                  []byte  // JSON of the progress of an index that is being built
 	currentETag                  region.ETag
 }
 
@@ -177,6 +180,9 @@ func (c *httpCall) appendProblem(b []byte, p *problem) []byte {
 	}
 	if p.stockLevel != nil {
 		b = appendStockLevel(b, *p.stockLevel)
+	}
+	if p.indexStatus != nil {
+		b = append(append(b, `,"index":`...), p.indexStatus...)
 	}
 	if p.batchLineNumber > 0 {
 		b = strconv.AppendInt(append(b, `,"line":`...), int64(p.batchLineNumber), 10)

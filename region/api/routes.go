@@ -66,6 +66,7 @@ type route struct {
 func (a *API) routesIndependentOfDataClass() []route {
 	return []route{
 		{"POST", "/read", kindReadWithBody, (*httpCall).serveBulkRead},
+		{"GET", "/index/{name}", kindList, (*httpCall).queryIndex},
 		{"GET", "/changes", kindChangeFeed, (*httpCall).getChanges},
 		{"GET", "/ticket", kindServedEvenIfNotReady, (*httpCall).getFeedTicket},
 		{"POST", "/batch", kindBatch, (*httpCall).postBatch},

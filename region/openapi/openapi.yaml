@@ -1151,6 +1151,55 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /index/{name}:
+    get:
+      operationId: queryIndex
+      tags: [data]
+      summary: Find or count records by their values, in the order of a secondary index.
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the index in topology.yaml., schema: {type: string}}
+        - {name: eq, in: query, allowEmptyValue: true, description: 'The values of the leading fields, in order.', schema: {type: array, maxItems: 4, items: {type: string}}}
+        - {name: from, in: query, description: The inclusive lower bound of the next field., schema: {type: string}}
+        - {name: to, in: query, description: The exclusive upper bound of the next field., schema: {type: string}}
+        - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
+        - {name: count, in: query, description: Whether to return `count` instead of `items`., schema: {type: boolean, default: false}}
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200':
+          description: A page of records, or their number.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/IndexPage'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: The region has no such index. `detail` names those that it has.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/problem+json:
+              schema:
+                allOf:
+                  - $ref: '#/components/schemas/Problem'
+                  - properties: {type: {type: string, enum: [/problems/no-index]}}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /read:
     post:
       operationId: read
@@ -3278,6 +3327,7 @@ components:
                       - /problems/not-ready
                       - /problems/not-caught-up
                       - /problems/owner-away
+                      - /problems/index-building
                       - /problems/reserved
                       - /problems/rights-away
                       - /problems/no-region-ready
@@ -3415,6 +3465,7 @@ components:
             - /problems/foreign-host
             - /problems/no-route
             - /problems/absent
+            - /problems/no-index
             - /problems/no-region
             - /problems/wrong-method
             - /problems/too-slow
@@ -3444,6 +3495,7 @@ components:
             - /problems/not-ready
             - /problems/not-caught-up
             - /problems/owner-away
+            - /problems/index-building
             - /problems/reserved
             - /problems/rights-away
             - /problems/no-region-ready
@@ -3464,6 +3516,7 @@ components:
         left: {$ref: '#/components/schemas/Left'}
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
+        index: {$ref: '#/components/schemas/IndexStatus', description: The progress of an index that is being built.}
         line: {type: integer, minimum: 1, description: 'The line of an atomic batch that was refused, from 1. Blank lines do not count.'}
         id: {type: string, description: 'The id of the line of a batch, or of an erasure that was not acknowledged.'}
         class: {$ref: '#/components/schemas/Class', description: The class in the line of /read.}
@@ -3599,6 +3652,36 @@ components:
           description: The prefixes that are omitted because they are pinned to other regions, each with its home.
           additionalProperties: {$ref: '#/components/schemas/Region'}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
+    IndexPage:
+      description: Records from one snapshot, or with `count=true` their number.
+      type: object
+      additionalProperties: false
+      required: [version_vector]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Item'}}
+        count: {type: integer, minimum: 0}
+        next: {type: string, description: 'The `after` of the next page. Only the last page has none: a short or empty page may have one.'}
+        next_region: {$ref: '#/components/schemas/Region', description: '`next` contains a pinned key: send it to this region only.'}
+        home: {$ref: '#/components/schemas/Region', description: The region to which the whole prefix of the index is pinned.}
+        pinned:
+          type: object
+          description: The prefixes that are omitted because they are pinned to other regions, each with its home.
+          additionalProperties: {$ref: '#/components/schemas/Region'}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
+    IndexStatus:
+      description: The state of a secondary index in one region.
+      type: object
+      additionalProperties: false
+      required: [name, class, prefix, by, state, percent]
+      properties:
+        name: {type: string}
+        class: {$ref: '#/components/schemas/Class'}
+        prefix: {type: string}
+        by: {type: array, items: {type: string}, description: The indexed fields.}
+        state: {type: string, enum: [building, ready, dropping]}
+        percent: {type: integer, description: The progress of the build.}
+        rows: {type: integer, description: The rows that a running build has scanned.}
+        total_rows: {type: integer, description: 'The rows that it has to scan, once they are counted.'}
     Item:
       description: A record, with the members that a read of its class has.
       type: object
@@ -3606,6 +3689,7 @@ components:
       required: [key]
       properties:
         key: {type: string}
+        tag: {type: string, description: 'In an index of tags, the tag that was found. Such an item has only key and tag.'}
         value: {$ref: '#/components/schemas/Value', description: 'The value of a profile, a counter or prefs.'}
         etag: {$ref: '#/components/schemas/ETag'}
         exact: {$ref: '#/components/schemas/Exact'}
@@ -3949,6 +4033,7 @@ components:
         handles: {$ref: '#/components/schemas/HandleStatus'}
         guards_off: {type: array, description: What an experiment has switched off., items: {type: string}}
         space: {type: array, description: What grows., items: {$ref: '#/components/schemas/Space'}}
+        indexes: {type: array, items: {$ref: '#/components/schemas/IndexStatus'}, description: The secondary indexes. It is omitted if there are none.}
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
@@ -4228,6 +4313,7 @@ components:
         writes: {$ref: '#/components/schemas/ConsoleTraffic'}
         failed_per_second: {type: [number, 'null'], description: Responses with status 5xx.}
         conflicts_per_second: {type: [number, 'null'], description: The region's own writes that were lost.}
+        indexes: {type: array, items: {$ref: '#/components/schemas/IndexStatus'}}
         problems: {type: array, items: {$ref: '#/components/schemas/StatusProblem'}}
     ConsolePeer:
       type: object

@@ -24,6 +24,7 @@ func accessRules() []accessRule {
 		{"stock", RoleReader, RoleWriter, false},
 		{"batch", RoleReader, RoleWriter, false},
 		{"read", RoleReader, RoleReader, false},
+		{"index", RoleReader, RoleReader, false},
 		{"changes", RoleReader, RoleReader, false},
 		{"ticket", RoleReader, RoleReader, false},
 		{"conflicts", RoleReader, RoleOperator, false},
