@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -54,8 +55,9 @@ type (
 )
 
 // LoadReadSet loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
-func (r Rows) LoadReadSet(rows *state.Rows) {
+func (r Rows) LoadReadSet(rows *state.Rows, indexes ...index.Stored) {
 	r.loadLifecycles(rows)
+	rows.AddIndexReads(indexes)
 	r.loadWholePrefs(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).loadReadSet(rows, func(key, name string) state.Row {

@@ -63,11 +63,14 @@ func (s *writerSession) Commit(ctx context.Context, c *store.Commit) error {
 		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
 	}
 	change := captureChanges(c.Rows, c.LedgerDelta)
+	s.store.mu.Lock()
+	indexes, indexEntries := s.lastCommittedTables.indexesAfter(c.Rows, next.CommitCount)
+	s.store.mu.Unlock()
 	err := s.runTransaction(ctx, c, func(t *tables) error {
 		if err := s.checkFence(t); err != nil {
 			return err
 		}
-		t.logHead, t.lastWriterID = next, s.id
+		t.logHead, t.lastWriterID, t.indexes, t.indexEntries = next, s.id, indexes, indexEntries
 		maps.Copy(t.logPositions, c.Positions)
 		change(t)
 		t.append(c.ReceivedEntries...)

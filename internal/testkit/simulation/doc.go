@@ -28,7 +28,8 @@
 // hold equal rows at all times (I7), no entry may be applied before its dependencies (I6), no log position may be
 // reused while a region knows the earlier entry (I14), and no stamp may be ahead of all clocks. After all faults have
 // ended, every region must serve every client and garbage-collect deleted records. Equal vectors must give equal
-// ETags, and a conditional write must replace the value that its client read; see startProbe.
+// ETags, and a conditional write must replace the value that its client read; see startProbe. After each commit, the
+// entries of indexes must match a scan of the rows, and in the end all indexes must be ready.
 //
 // Behaviour that docs/guarantees.md does not rule out is tolerated; see permittedAnomalies. Decommissioning a region
 // permits no data loss, because its peers have all of its entries.

@@ -41,7 +41,7 @@ func (w *World) runFinalChecks() (err error) {
 	if err := w.checkErasures(); err != nil {
 		return err
 	}
-	if err := cmp.Or(w.awaitConvergence(), w.firstViolation()); err != nil {
+	if err := cmp.Or(w.awaitConvergence(), eventually(recoveryTimeout, w.checkIndexesReady), w.firstViolation()); err != nil {
 		return err
 	}
 	for begun := time.Now(); w.whyElectionUnsettled() != ""; time.Sleep(500 * time.Millisecond) {

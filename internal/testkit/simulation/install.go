@@ -56,7 +56,7 @@ func (j *snapshotInstall) Commit(ctx context.Context, logs map[crdt.Origin]regio
 				delete(t.entries, log)
 			}
 		}
-		t.logHead, t.lastWriterID = next, s.id
+		t.logHead, t.lastWriterID, t.indexes = next, s.id, t.indexes.Invalidated()
 		maps.Copy(t.logPositions, logs)
 		for _, change := range changes {
 			change(t)

@@ -48,6 +48,7 @@ func (w *pair) look(p *party) {
 	}
 	w.lookAside(p)
 	w.readPages(p)
+	w.queryIndexes(p)
 	for _, key := range []string{"a", "B", "é", "a b", "none"} {
 		w.read(p, key)
 	}
@@ -97,16 +98,15 @@ func (w *pair) read(p *party, key string) {
 
 // readPages lists each class, and reads records of all together.
 func (w *pair) readPages(p *party) {
-	one := func(of ...string) string { return of[w.chance.IntN(len(of))] }
 	var refs []region.Ref
 	for _, class := range region.Classes() {
 		r := region.Range{
-			Class: class, Prefix: one("", "", "a", "é"), After: one("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
+			Class: class, Prefix: w.pick("", "", "a", "é"), After: w.pick("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
 			Now: w.now, MaxSkippedRows: 1 + w.chance.IntN(6),
 		}
 		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
 		w.logf("list %+v: %+v, %v", r, page, failure(err))
-		refs = append(refs, region.Ref{Class: class, Key: one("a", "B", "none")}, region.Ref{Class: region.Tags, Key: one("é", "a b")})
+		refs = append(refs, region.Ref{Class: class, Key: w.pick("a", "B", "none")}, region.Ref{Class: region.Tags, Key: w.pick("é", "a b")})
 	}
 	cut, err := p.store.List(context.Background(), region.Range{Class: region.Tags, Limit: 3, TagLimit: new(1), Now: w.now, MaxSkippedRows: 1000}, 1000)
 	w.logf("list of cut sets: %+v, %v", cut, failure(err))

@@ -131,6 +131,10 @@ func (w *pair) collectFields(p, other *party) {
 	page, err := p.store.FieldTombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
 	w.logf("%+v, %v", page, failure(err))
 	rows, c := state.NewRows(), &store.Commit{}
+	for _, dead := range page {
+		rows.AddMemberRead(region.Prefs, dead.Field)
+	}
+	must(w.t, p.session.LoadReadSet(context.Background(), rows))
 	tx := state.NewTx(p.name, rows)
 	for _, dead := range page {
 		if !dead.MayBeRecordsLastRow && other.applied()[dead.Origin] >= dead.Seq {
@@ -218,6 +222,7 @@ func (w *pair) erase(p, _ *party) {
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.KeyRanges(), 1000)
 	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
 	left, errLeft := p.store.OldestUnerasableRows(ctx)
+	w.logf("stale index %t", left.HasStaleIndex)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.StageDeleting, store.Erasure{}, 10)
 	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestHandleTombstones, known.Erasure, len(open),

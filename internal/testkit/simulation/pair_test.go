@@ -28,6 +28,8 @@ type pair struct {
 	writers    map[uuid.UUID]int
 	regions    []*party
 	transcript strings.Builder // the results of the current step
+
+	indexedItems map[region.Class]int // how many items the queries of indexes have returned
 }
 
 // party is one of the regions.
@@ -41,11 +43,12 @@ type party struct {
 
 // play draws a history and returns the results of each step.
 func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (results []string) {
-	w := &pair{t: t, chance: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1000, 0).UTC(), writers: map[uuid.UUID]int{}}
+	w := &pair{t: t, chance: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1000, 0).UTC(), writers: map[uuid.UUID]int{}, indexedItems: map[region.Class]int{}}
 	for _, name := range []string{"us", "eu"} {
 		p := &party{name: name, server: create(t, name)}
 		w.regions = append(w.regions, p)
 		w.restart(p, p)
+		w.buildIndexes(p, p)
 	}
 	steps := []struct {
 		name string
@@ -53,6 +56,8 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (re
 		odds int
 	}{
 		{"write", w.write, 20},
+		{"write indexed values", w.writeIndexed, 10},
+		{"build indexes", w.buildIndexes, 10},
 		{"merge", w.merge, 20},
 		{"join", w.join, 3},
 		{"collect fields", w.collectFields, 3},
@@ -82,6 +87,11 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (re
 	}
 	for _, p := range w.regions {
 		p.session.Close()
+	}
+	for _, d := range w.indexDefinitions() {
+		if w.indexedItems[d.Class] == 0 {
+			t.Errorf("no query of an index of the class %s has found anything", d.Class)
+		}
 	}
 	return results
 }

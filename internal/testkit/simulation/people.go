@@ -55,7 +55,7 @@ func (w *World) writePersonalData(words []string) {
 	key, value := p.name+"/"+p.personalDataMarker(), fmt.Sprint(p.personalDataMarker(), p.numWrites)
 	name := fmt.Sprint(p.personalDataMarker(), p.numWrites%3)
 	ask := map[string]request.Request{
-		"profile": request.PutProfile(key, fmt.Appendf(nil, "%q", value)),
+		"profile": request.PutProfile(key, fmt.Appendf(nil, `{"f":%q}`, value)),
 		"prefs":   request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{"f":%q,%[1]q:1}`, value)),
 		"unset":   request.PatchPrefs(key, fmt.Appendf(nil, `{"f":1,%q:null}`, value)),
 		"counter": request.AddToCounter(key, 1),
@@ -169,6 +169,7 @@ func (m *machine) findPersonalData(p *dataSubject) []string {
 	for _, row := range t.rows {
 		all = append(all, m.name+": "+memrows.Format(row))
 	}
+	all = append(all, fmt.Sprint(m.name, ": the indexes ", t.indexes, t.indexEntries))
 	for _, c := range t.conflicts {
 		all = append(all, fmt.Sprint(m.name, ": the conflict ", c))
 	}

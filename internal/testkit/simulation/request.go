@@ -70,7 +70,7 @@ func (q *clientRequest) setHeaders(simulationStart time.Time) {
 // parseRequest parses one of these forms:
 //
 //   - "read CLASS KEY", "delete CLASS KEY"
-//   - "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG"
+//   - "incr KEY N", "decr KEY N", "put KEY TEXT|OBJECT", "add KEY TAG", "remove KEY TAG"
 //   - "patch KEY FIELD[,FIELD…] TEXT|null"
 //   - "claim KEY WHO", "release KEY WHO"
 //   - "splice KEY AT DELETE TEXT", where AT and DELETE count words
@@ -113,6 +113,9 @@ func parseRequest(words []string) (q clientRequest) {
 		q.class, q.request = workload.Counter, request.AddToCounter(q.key, by)
 	case workload.Put:
 		q.class, q.request = workload.Profile, request.PutProfile(q.key, fmt.Appendf(nil, "%q", words[2]))
+		if strings.HasPrefix(words[2], "{") {
+			q.request.Body = []byte(words[2])
+		}
 	case workload.AddTag:
 		q.class, q.request = workload.Tags, request.AddTag(q.key, words[2])
 	case workload.RemoveTag:

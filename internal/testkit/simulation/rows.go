@@ -84,15 +84,16 @@ func (d *simStore) FieldTombstones(ctx context.Context, after state.Member, limi
 	if err != nil {
 		return nil, err
 	}
-	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs || row.LifecycleRowName != "" })
+	prefs := slices.DeleteFunc(t.rows.RowsOfClass(region.Prefs), func(row state.Row) bool { return row.LifecycleRowName != "" })
 	set, last := map[string]bool{}, map[string]string{}
 	for _, row := range prefs {
 		set[row.Key], last[row.Key] = set[row.Key] || !row.Register.Null, row.MemberName
 	}
 	for _, row := range prefs {
 		if row.Register.Null && cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.MemberName, after.Name)) > 0 && len(page) < limit {
+			softDeleted := len(t.rows.Lifecycle(region.Ref{Class: row.Class, Key: row.Key}).SoftDeletedUpTo) > 0
 			page = append(page, store.FieldTombstone{
-				Field: state.Member{Key: row.Key, Name: row.MemberName}, Register: row.Register, MayBeRecordsLastRow: !set[row.Key] && last[row.Key] == row.MemberName,
+				Field: state.Member{Key: row.Key, Name: row.MemberName}, Register: row.Register, MayBeRecordsLastRow: softDeleted || !set[row.Key] && last[row.Key] == row.MemberName,
 			})
 		}
 	}

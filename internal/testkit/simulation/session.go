@@ -86,7 +86,7 @@ func (s *writerSession) loadOrCreateTables() {
 	s.lastCommittedTables, s.pinnedPrefixes = t, t.pinnedPrefixes
 	s.logHead, s.initialCommitCount, s.logPositions, s.lastWriter, s.rollbackSuspicion, s.world = t.logHead, t.logHead.CommitCount, maps.Clone(t.logPositions), t.lastWriterID, t.rollbackSuspicion, t.world
 	s.escrowAccount, s.syncedWithPeer = cmp.Or(t.escrowAccount, region.EscrowAccount{Name: t.logHead.Origin}), t.syncedWithPeer
-	s.stableUnsyncedLogs = t.stableUnsyncedLogs
+	s.stableUnsyncedLogs, s.store.publishedIndexes = t.stableUnsyncedLogs, t.indexes
 	if t.databaseInstanceID != d.instanceID {
 		s.identityMismatch = fmt.Sprintf("the log was begun in database %d and this is %d", t.databaseInstanceID, d.instanceID)
 	}
@@ -181,6 +181,7 @@ func (s *writerSession) EnableReads() {
 // readers.
 func (s *writerSession) advanceLogHead(to store.LogHead) {
 	s.store.updateAndNotify(func() {
+		s.store.publishedIndexes = s.lastCommittedTables.indexes
 		if s.logHead = to; s.readableSessionNumber > 0 {
 			s.store.lastVisibleCommit = visibleCommit{s, s.lastCommittedTables, to.CommitCount}
 		}

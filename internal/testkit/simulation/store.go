@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/writer"
 )
@@ -23,6 +24,7 @@ type simStore struct {
 	processKilled               bool // whether the process was killed; database.mu guards this field and those below
 	numSessionsWithReadsEnabled int
 	lastVisibleCommit           visibleCommit
+	publishedIndexes            index.Catalog
 }
 
 // visibleCommit is the last commit that the writer knows to be durable.

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -36,7 +37,9 @@ type tables struct {
 	entries               map[crdt.Origin][]*region.Entry
 	lastSeqWithPartition  map[crdt.Origin]uint64 // for each log, the highest sequence number for which a table partition exists
 	rows                  memrows.Rows
-	textVersions          map[string]crdt.Vector // the applied vector at the last change of each text
+	indexes               index.Catalog
+	indexEntries          map[int64]map[string]index.Entry // by the ID of the index and the sort key
+	textVersions          map[string]crdt.Vector           // the applied vector at the last change of each text
 	idempotencyResults    map[string]state.StoredResult
 	ledger                map[state.LedgerKey]state.EventCounts
 	conflicts             []state.Conflict
@@ -112,7 +115,7 @@ func (t *tables) storedVector() crdt.Vector {
 
 // loadReadSet loads the rows in a transaction's read set.
 func (t *tables) loadReadSet(rows *state.Rows) {
-	t.rows.LoadReadSet(rows)
+	t.rows.LoadReadSet(rows, t.indexes...)
 	for key, cell := range rows.Idempotency {
 		cell.Old, cell.New = t.idempotencyResults[key], t.idempotencyResults[key]
 	}
