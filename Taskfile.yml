@@ -327,6 +327,12 @@ tasks:
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags records -count 1 -p 1 -timeout 30m -v -run '^TestUpdate|AtScale' ./client ./node ./region/store {{.CLI_ARGS}}
 
+  test:indexes:
+    desc: Build and query an index of a million records (or PANGEA_INDEX_RECORDS), and time writes with 0, 1 and 3 indexes; on an idle machine
+    cmds:
+      - go run ./local/postgres/ensure
+      - go test -tags indexes -count 1 -timeout 30m -v -run IndexSpeed ./node {{.CLI_ARGS}}
+
   test:overload:
     desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
     deps: [build]

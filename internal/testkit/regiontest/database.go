@@ -82,6 +82,12 @@ func (w *World) LockTable(t testing.TB, name, table string) (release func()) {
 	return w.holdTransactionOpen(t, name, "lock table "+table+" in exclusive mode")
 }
 
+// LockTableForReading keeps a table from being dropped, as a dump does, until release is called.
+func (w *World) LockTableForReading(t testing.TB, name, table string) (release func()) {
+	t.Helper()
+	return w.holdTransactionOpen(t, name, "lock table "+table+" in access share mode")
+}
+
 // BlockRowWrites blocks inserts and updates of table whose new row satisfies condition, until release is called.
 func (w *World) BlockRowWrites(t testing.TB, name, table, condition string) (release func()) {
 	t.Helper()
