@@ -1,10 +1,8 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -168,27 +166,4 @@ func (c *httpCall) readIndexPage(r IndexRequest) (region.Page, error) {
 			r, _ = r.plan(r.Definition) // The cursor of a page is valid.
 		}
 	}
-}
-
-// CursorKey returns the key of the record at which a cursor of the index points, or "" if there is no cursor. It skips
-// the fingerprint and the values that package index encodes before the key.
-func (r IndexRequest) CursorKey(cursor string) string {
-	const fingerprintBytes, numberHeadBytes, longValueBytes, zero = 6, 5, index.MaxValueBytes + 17, 0x80
-	b, _ := base64.RawURLEncoding.DecodeString(cursor)
-	skip := func(n int) { b = b[min(n, len(b)):] }
-	skip(fingerprintBytes)
-	for _, field := range r.Fields {
-		terminator := byte(0)
-		if field.Numeric && len(b) > 0 {
-			if b[0] == zero {
-				skip(1)
-				continue
-			} else if b[0] < zero {
-				terminator = 0xff
-			}
-			skip(numberHeadBytes)
-		}
-		skip(cmp.Or(bytes.IndexByte(b[:min(len(b), index.MaxValueBytes+1)], terminator)+1, longValueBytes))
-	}
-	return string(b)
 }

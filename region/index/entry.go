@@ -11,9 +11,12 @@ import (
 
 // Entry is the place of a record, or of one tag of a set, in an index. The zero Entry means that there is none.
 type Entry struct {
-	SortKey  string // the encoded values, followed by Key
+	SortKey  string // the encoded values, keySeparator, and Key
 	Key, Tag string
 }
+
+// keySeparator occurs in no key, so the key can be found from the end of a sort key.
+const keySeparator = "\x00"
 
 // EntryOf returns the entry of a record. valueOf returns the JSON value of d.Fields[i], or "" if the record lacks it.
 func (d Definition) EntryOf(key string, valueOf func(i int) string) Entry {
@@ -30,7 +33,7 @@ func (d Definition) EntryOf(key string, valueOf func(i int) string) Entry {
 			return Entry{}
 		}
 	}
-	return Entry{SortKey: string(encoded) + key, Key: key}
+	return Entry{SortKey: string(encoded) + keySeparator + key, Key: key}
 }
 
 // ProfileEntry returns the entry of a profile with the given JSON value. Of members with one name, the last counts.
@@ -55,10 +58,10 @@ func (d Definition) ProfileEntry(key, value string) Entry {
 
 // TagEntry returns the entry of one tag of a set.
 func TagEntry(key, tag string) Entry {
-	return Entry{SortKey: string(appendText(nil, tag)) + key, Key: key, Tag: tag}
+	return Entry{SortKey: string(appendText(nil, tag)) + keySeparator + key, Key: key, Tag: tag}
 }
 
-// afterAll is greater than the first byte of any encoded value or key, because UTF-8 has no byte above 0xf4.
+// afterAll is greater than the first byte of any encoded value, because UTF-8 has no byte above 0xf4.
 const afterAll = "\xff"
 
 // appendText appends an encoding of the UTF-8 text that keeps its order, and is the prefix of no other encoding. Each

@@ -100,6 +100,12 @@ func (d Definition) Cursor(sortKey string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte(d.fingerprint() + sortKey))
 }
 
+// CursorKey returns the key of the record at which a cursor points, or "" if there is no cursor.
+func (Definition) CursorKey(cursor string) string {
+	decoded, _ := base64.RawURLEncoding.DecodeString(cursor)
+	return string(decoded[strings.LastIndex(string(decoded), keySeparator)+1:])
+}
+
 func (s *Scan) continueAfter(cursor string) error {
 	decoded, err := base64.RawURLEncoding.DecodeString(cursor)
 	last, ok := strings.CutPrefix(string(decoded), s.fingerprint())

@@ -52,7 +52,7 @@ func (r *Rows) AddIndexBuildRead(class region.Class, row index.SourceRow) {
 	case region.Counter:
 		addToReadSet(r.Counter, row.Key)
 	case region.Tags:
-		addToReadSet(r.Tags, Member{row.Key, row.Member})
+		r.AddMemberRead(class, Member{row.Key, row.Member})
 	case region.Prefs:
 		r.AddLifecycleRead(region.Ref{Class: class, Key: row.Key}) // AddIndexReads adds the fields.
 	}
