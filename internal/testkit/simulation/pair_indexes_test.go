@@ -54,6 +54,13 @@ func (w *pair) writeIndexed(p, _ *party) {
 	w.commit(p, w.plan(p, group...))
 }
 
+// softDeletePrefs leaves soft-deleted fields for a build to find. Once an index exists, a deletion drops its fields at once.
+func (w *pair) softDeletePrefs(p *party) {
+	fields := []region.Field{{Name: "B", Value: "1"}, {Name: "a", Value: `"a"`}, {Name: "0", Value: "0"}, {Name: "1", Value: "0"}}
+	w.commit(p, w.plan(p, region.Write{Op: region.PatchPrefs, Key: "a b", Fields: fields}))
+	w.commit(p, w.plan(p, region.Write{Op: region.DeleteRecord, RecordClass: region.Prefs, Key: "a b"}))
+}
+
 // buildIndexes drops the stale indexes and perhaps another, and creates or continues the rest.
 func (w *pair) buildIndexes(p, _ *party) {
 	wanted := slices.DeleteFunc(w.indexDefinitions(), func(index.Definition) bool { return w.chance.IntN(12) == 0 })

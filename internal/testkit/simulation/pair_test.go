@@ -48,6 +48,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (re
 		p := &party{name: name, server: create(t, name)}
 		w.regions = append(w.regions, p)
 		w.restart(p, p)
+		w.softDeletePrefs(p)
 		w.buildIndexes(p, p)
 	}
 	steps := []struct {
