@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -22,6 +23,7 @@ func (s *Store) QueryIndex(ctx context.Context, scan index.Scan, maxBytes int) (
 		if err == nil && len(p.Items) < len(entries) {
 			last = entries[len(p.Items)-1].SortKey
 		}
+		p.Items = slices.DeleteFunc(p.Items, func(i region.Item) bool { return !i.Exists }) // Rows may have been deleted by SQL.
 		if last != "" {
 			p.More, p.Next = true, scan.Cursor(last)
 		}
