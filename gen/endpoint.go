@@ -24,6 +24,19 @@ func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
 	return client.NewWithCredentials(e.URL, timeout, *e.Credentials)
 }
 
+// NewClients returns a client for each endpoint, in order, with the given timeout per request.
+func NewClients(endpoints []Endpoint, timeout time.Duration) (clients client.Group, err error) {
+	for _, e := range endpoints {
+		c, err := e.Client(timeout)
+		if err != nil {
+			return nil, err
+		}
+		c.Name = e.Name
+		clients = append(clients, c)
+	}
+	return clients, nil
+}
+
 // RegionEndpoints returns the endpoints of the regions themselves, which bypass the routers.
 func RegionEndpoints(world *topology.Topology) []Endpoint {
 	return endpoints(world, func(r topology.Region) string { return r.HTTP })

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/parallel"
 )
 
 // LagReport summarizes the replication lag between all regions during a load run.
@@ -45,51 +46,41 @@ const risingLagThresholdSeconds = 0.25
 // lagSampler polls each region for its lag once a second. An unreachable region yields no sample and no error, because
 // experiments kill regions.
 type lagSampler struct {
-	regions map[string]*client.Client
+	regions client.Group
 
 	mu      sync.Mutex
 	samples map[[2]string][]ReplicationBacklog // lag samples, keyed by the name of the replication log and the region that applies it
 }
 
 func newLagSampler(regions []Endpoint) (*lagSampler, error) {
-	s := &lagSampler{regions: map[string]*client.Client{}, samples: map[[2]string][]ReplicationBacklog{}}
-	for _, r := range regions {
-		c, err := r.Client(900 * time.Millisecond) // time out before the next poll
-		if err != nil {
-			return nil, fmt.Errorf("regions: %w", err)
-		}
-		s.regions[r.Name] = c
+	clients, err := NewClients(regions, 900*time.Millisecond) // time out before the next poll
+	if err != nil {
+		return nil, fmt.Errorf("regions: %w", err)
 	}
-	return s, nil
+	return &lagSampler{regions: clients, samples: map[[2]string][]ReplicationBacklog{}}, nil
 }
 
 // run samples the replication lag once a second until ctx is done.
 func (s *lagSampler) run(ctx context.Context) {
 	RunEvery(ctx, time.Second, s.pollRegions)
-	for _, c := range s.regions {
-		c.Close()
-	}
+	s.regions.Close()
 }
 
 // pollRegions polls all regions concurrently, so that a hanging region does not delay the others.
 func (s *lagSampler) pollRegions() {
-	var asking sync.WaitGroup
-	for region, c := range s.regions {
-		asking.Go(func() {
-			var status struct{ Lag map[string]ReplicationBacklog }
-			if c.Get("/status", &status) != nil {
-				return
+	parallel.ForEach(s.regions, func(_ int, c *client.Client) {
+		var status struct{ Lag map[string]ReplicationBacklog }
+		if c.Get("/status", &status) != nil {
+			return
+		}
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		for origin, b := range status.Lag {
+			if origin != c.Name {
+				s.samples[[2]string{origin, c.Name}] = append(s.samples[[2]string{origin, c.Name}], b)
 			}
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			for origin, b := range status.Lag {
-				if origin != region {
-					s.samples[[2]string{origin, region}] = append(s.samples[[2]string{origin, region}], b)
-				}
-			}
-		})
-	}
-	asking.Wait()
+		}
+	})
 }
 
 // buildReport summarizes the lag samples of each replication link. Call it only after the run method has returned.

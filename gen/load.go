@@ -20,7 +20,7 @@ import (
 type Load struct {
 	cfg          Config
 	workload     *workload.Workload
-	clients      []*client.Client // one client per target
+	clients      client.Group // one client per target
 	targetPicker *targetPicker
 	sessions     []clientSession
 	lagSampler   *lagSampler
@@ -48,12 +48,8 @@ func New(cfg Config) (*Load, error) {
 	if l.workload, err = workload.New(cfg.Workload); err != nil {
 		return nil, err
 	}
-	for _, p := range cfg.Targets {
-		c, err := p.Client(cfg.Timeout)
-		if err != nil {
-			return nil, err
-		}
-		l.clients = append(l.clients, c)
+	if l.clients, err = NewClients(cfg.Targets, cfg.Timeout); err != nil {
+		return nil, err
 	}
 	l.lagSampler, err = newLagSampler(cfg.Regions)
 	return l, err
@@ -64,7 +60,7 @@ func New(cfg Config) (*Load, error) {
 func (l *Load) Run(ctx context.Context) *Result {
 	l.preconnect()
 	start, before := time.Now(), cpuTime()
-	l.recorder = measure.NewRecorder(start, endpointNames(l.cfg.Targets))
+	l.recorder = measure.NewRecorder(start, l.clients.Names())
 	stopWatching := l.startMonitoring(ctx, start)
 	SendAtRate(ctx, start, l.cfg.OpsPerSecond, l.cfg.operationCount(), func(i uint64, due time.Time) {
 		l.dispatch(ctx, l.workload.OpAt(i), due)
@@ -72,9 +68,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 	elapsed, backlog := time.Since(start), l.senders.inFlightCount()
 	l.senders.closeAndWait() // wait for the requests in flight, so that the result includes every outcome
 	stopWatching()
-	for _, c := range l.clients {
-		c.Close()
-	}
+	l.clients.Close()
 	report := l.recorder.Report(l.cfg.OpsPerSecond, start, elapsed)
 	report.Pacing.OpsDelayedBySaturation, report.Pacing.SenderWaitTime, report.Pacing.InFlightAtEnd = l.opsDelayedBySaturation, l.senderWaitTime, backlog
 	return &Result{
@@ -201,14 +195,6 @@ func (l *Load) sendOnce(o *scheduledOp, body *bytes.Buffer) (client.Response, er
 		body.Write(whole)
 	}
 	return response, err
-}
-
-func endpointNames(endpoints []Endpoint) []string {
-	var list []string
-	for _, e := range endpoints {
-		list = append(list, e.Name)
-	}
-	return list
 }
 
 // cpuTime returns the user and system CPU time of this process so far.

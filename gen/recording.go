@@ -75,15 +75,11 @@ func prepareHistoryHeader(cfg Config) (h history.Header, err error) {
 		Seed:  cfg.Workload.Seed, KeyPrefix: cfg.Workload.KeyPrefix, Config: cfg, Machine: ThisMachine(),
 		InitialLedgers: history.LedgersByRegion{},
 	}
-	var regions []history.RegionClient
-	for _, r := range cfg.Regions {
-		c, err := r.Client(cfg.Timeout)
-		if err != nil {
-			return h, err
-		}
-		defer c.Close()
-		regions = append(regions, history.RegionClient{Name: r.Name, Client: c})
+	regions, err := NewClients(cfg.Regions, cfg.Timeout)
+	if err != nil {
+		return h, err
 	}
+	defer regions.Close()
 	if err := history.WriteRunMarker(regions, h.KeyPrefix, h.RunID); err != nil {
 		return h, err
 	}

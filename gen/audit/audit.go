@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/history"
 )
 
@@ -39,7 +40,7 @@ const (
 // stateReader reads the final state of the regions.
 type stateReader struct {
 	Config
-	regions []history.RegionClient
+	regions client.Group
 }
 
 // ReadFinalState waits until the regions have converged and returns their state. An error means that the history cannot be
@@ -54,16 +55,13 @@ func ReadFinalState(ctx context.Context, cfg Config) (*FinalState, error) {
 	case cfg.Concurrency < 0:
 		return nil, fmt.Errorf("concurrency: %d: want at least 1", cfg.Concurrency)
 	}
-	r := &stateReader{Config: cfg}
-	var names []string
-	for _, at := range cfg.Regions {
-		c, err := at.Client(requestTimeout)
-		if err != nil {
-			return nil, err
-		}
-		defer c.Close()
-		r.regions, names = append(r.regions, history.RegionClient{Name: at.Name, Client: c}), append(names, at.Name)
+	regions, err := gen.NewClients(cfg.Regions, requestTimeout)
+	if err != nil {
+		return nil, err
 	}
+	defer regions.Close()
+	r := &stateReader{Config: cfg, regions: regions}
+	names := regions.Names()
 	recorded := slices.Sorted(maps.Keys(cfg.History.InitialLedgers))
 	if slices.Sort(names); !slices.Equal(names, recorded) {
 		return nil, fmt.Errorf("the history is of regions %s, and the topology has %s: check it with the topology that it was recorded with",

@@ -10,13 +10,12 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/poll"
-	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 )
@@ -155,25 +154,14 @@ func (a *stateReader) readKeys(ctx context.Context) ([]FinalRead, error) {
 		return nil, err
 	}
 	responses := make([]FinalRead, len(keys)*len(a.regions))
-	bar := progress.Start(a.Progress, "keys read", len(keys))
-	defer bar.End()
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(a.Concurrency)
-	for i, key := range keys {
-		group.Go(func() (err error) {
-			for n, r := range a.regions {
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				if responses[i*len(a.regions)+n], err = readKey(r, key); err != nil {
-					return err
-				}
+	return responses, gen.ForEachWithProgress(ctx, a.Progress, "keys read", a.Concurrency, keys, func(i int, key valueID) (err error) {
+		for n, r := range a.regions {
+			if responses[i*len(a.regions)+n], err = readKey(r, key); err != nil {
+				return err
 			}
-			bar.Step()
-			return nil
-		})
-	}
-	return responses, group.Wait()
+		}
+		return nil
+	})
 }
 
 // keysInHistory returns the records that occur in the history, sorted.
@@ -193,7 +181,7 @@ func (a *stateReader) keysInHistory() ([]valueID, error) {
 
 // readKey reads one record from the region r. For a handle (unique name) it reads the region's local copy, which equals
 // the leader's once the regions have converged.
-func readKey(r history.RegionClient, at valueID) (FinalRead, error) {
+func readKey(r *client.Client, at valueID) (FinalRead, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
 		read = request.ReadHandleLocally(at.key)

@@ -19,13 +19,10 @@ import (
 	"strconv"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/internal/poll"
-	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -52,15 +49,11 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	case cfg.Concurrency < 1:
 		return nil, fmt.Errorf("concurrency: %d: want at least 1", cfg.Concurrency)
 	}
-	clients := make([]*client.Client, len(cfg.Regions))
-	for i, r := range cfg.Regions {
-		c, err := r.Client(10 * time.Second)
-		if err != nil {
-			return nil, err
-		}
-		defer c.Close()
-		clients[i] = c
+	clients, err := gen.NewClients(cfg.Regions, 10*time.Second)
+	if err != nil {
+		return nil, err
 	}
+	defer clients.Close()
 	start := time.Now()
 	report := &Report{Tally: cfg.Tally, RegionCount: len(cfg.Regions), CheckedCounters: len(cfg.Tally.Counters)}
 	for pending := slices.Sorted(maps.Keys(cfg.Tally.Counters)); ; pending = report.wrongKeys() {
@@ -84,27 +77,16 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 // readCounters reads the counters with the given keys from all regions.
 func (cfg Config) readCounters(ctx context.Context, clients []*client.Client, keys []string) ([]CounterResult, error) {
 	counters := make([]CounterResult, len(keys))
-	bar := progress.Start(cfg.Progress, "counters read", len(keys))
-	defer bar.End()
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(cfg.Concurrency)
-	for i, key := range keys {
-		group.Go(func() error {
-			counters[i].Key = key
-			counters[i].ExpectedMin, counters[i].ExpectedMax = cfg.Tally.Counters[key].ExpectedRange()
-			for n, c := range clients {
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				v := RegionValue{Region: cfg.Regions[n].Name}
-				v.Value, v.Err = readCounter(c, key)
-				counters[i].RegionValues = append(counters[i].RegionValues, v)
-			}
-			bar.Step()
-			return nil
-		})
-	}
-	return counters, group.Wait()
+	return counters, gen.ForEachWithProgress(ctx, cfg.Progress, "counters read", cfg.Concurrency, keys, func(i int, key string) error {
+		counters[i].Key = key
+		counters[i].ExpectedMin, counters[i].ExpectedMax = cfg.Tally.Counters[key].ExpectedRange()
+		for _, c := range clients {
+			v := RegionValue{Region: c.Name}
+			v.Value, v.Err = readCounter(c, key)
+			counters[i].RegionValues = append(counters[i].RegionValues, v)
+		}
+		return nil
+	})
 }
 
 func readCounter(c *client.Client, key string) (int64, error) {

@@ -33,6 +33,8 @@ type Response struct {
 // Client sends requests to one host, using one connection per request in flight. TLS handshakes are rate-limited. It is
 // safe for concurrent use.
 type Client struct {
+	Name string // the name of the region or router, if the client belongs to a Group
+
 	host        string
 	credentials trust.CLIAccess
 	timeout     time.Duration
@@ -100,22 +102,26 @@ func (c *Client) Call(r Request) (request.Response, error) {
 	return r.ParseBody(response.Status, body.Bytes())
 }
 
+// Fetch sends a GET request for path. Any status other than 200 is an error. The status is 0 if there was no response.
+func (c *Client) Fetch(path string) (body []byte, status int, err error) {
+	var page bytes.Buffer
+	response, err := c.Do(Request{Method: http.MethodGet, Path: path}, &page)
+	if err == nil && response.Status != http.StatusOK {
+		err = fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, bytes.TrimSpace(page.Bytes()))
+	}
+	return page.Bytes(), response.Status, err
+}
+
 // Get fetches a JSON document, such as /status, and decodes it into the given value.
 func (c *Client) Get(path string, into any) error {
-	var body bytes.Buffer
-	page := Request{Method: http.MethodGet, Path: path}
-	response, err := c.Do(page, &body)
-	if err != nil && !errors.Is(err, ErrNotSent) { // retry once: a server restart may have closed the idle connection
-		body.Reset()
-		response, err = c.Do(page, &body)
+	body, status, err := c.Fetch(path)
+	if status == 0 && !errors.Is(err, ErrNotSent) { // retry once: a server restart may have closed the idle connection
+		body, _, err = c.Fetch(path)
 	}
 	if err != nil {
 		return err
 	}
-	if response.Status != http.StatusOK {
-		return fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, bytes.TrimSpace(body.Bytes()))
-	}
-	if err := json.Unmarshal(body.Bytes(), into); err != nil {
+	if err := json.Unmarshal(body, into); err != nil {
 		return fmt.Errorf("read the response to GET %s: %w", path, err)
 	}
 	return nil
@@ -129,5 +135,23 @@ func (c *Client) Close() {
 	c.mu.Unlock()
 	for _, conn := range idle {
 		conn.Close()
+	}
+}
+
+// Group holds a client for each of several regions or routers.
+type Group []*Client
+
+// Names returns the names of the clients, in order.
+func (g Group) Names() (names []string) {
+	for _, c := range g {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+// Close closes the idle connections of all clients.
+func (g Group) Close() {
+	for _, c := range g {
+		c.Close()
 	}
 }

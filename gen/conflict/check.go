@@ -1,18 +1,15 @@
 package conflict
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"net/http"
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/internal/poll"
-	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -67,58 +64,34 @@ func (c *Runner) isVerdictFinal(v *PairVerdict) bool {
 
 // checkPendingPairs rereads the write pairs whose indexes are listed in pending, and stores the results in verdicts.
 func (c *Runner) checkPendingPairs(ctx context.Context, pairs []SentPair, verdicts []PairVerdict, pending []int) error {
-	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
-	defer bar.End()
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(maxConcurrentReads)
-	for _, i := range pending {
-		group.Go(func() (err error) {
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			verdicts[i], err = c.checkPair(pairs[i])
-			bar.Step()
-			return err
-		})
-	}
-	return group.Wait()
+	return gen.ForEachWithProgress(ctx, c.cfg.Progress, "pairs read", maxConcurrentReads, pending, func(_, i int) (err error) {
+		verdicts[i], err = c.checkPair(pairs[i])
+		return err
+	})
 }
 
 func (c *Runner) checkPair(s SentPair) (PairVerdict, error) {
 	v := PairVerdict{SentPair: s}
-	for region := range c.clients {
-		body, err := c.read(region, request.Read(c.cfg.Class.String(), s.Pair.Key))
-		if err != nil {
-			return v, err
+	for region, at := range c.clients {
+		body, status, err := at.Fetch(request.Read(c.cfg.Class.String(), s.Pair.Key).Path)
+		if status == http.StatusNotFound {
+			body = nil // the key is absent
+		} else if err != nil {
+			return v, fmt.Errorf("read from %s: %w", at.Name, err)
 		}
 		found, strange := s.Pair.findSurvivingWrites(c.cfg.Class, body)
 		v.RegionValues = append(v.RegionValues, found.Text)
 		switch {
 		case strange != nil:
-			v.Problem = fmt.Sprintf("%s: %v", c.cfg.Regions[region].Name, strange)
+			v.Problem = fmt.Sprintf("%s: %v", at.Name, strange)
 		case region == 0:
 			v.WriteSurvived = found.WriteSurvived
 		case v.WriteSurvived != found.WriteSurvived || v.RegionValues[0] != found.Text:
-			v.Problem = fmt.Sprintf("%s and %s differ", c.cfg.Regions[0].Name, c.cfg.Regions[region].Name)
+			v.Problem = fmt.Sprintf("%s and %s differ", c.cfg.Regions[0].Name, at.Name)
 		}
 	}
 	if v.Problem == "" && v.LostAcknowledgedWrite() && !v.WriteSurvived[0] && !v.WriteSurvived[1] {
 		v.Problem = "no write is left"
 	}
 	return v, nil
-}
-
-// read sends r to a region and returns the response body, or nil if the key is absent.
-func (c *Runner) read(region int, r request.Request) ([]byte, error) {
-	var body bytes.Buffer
-	response, err := c.clients[region].Do(r, &body)
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf("read from %s: %w", c.cfg.Regions[region].Name, err)
-	case response.Status == http.StatusNotFound:
-		return nil, nil
-	case response.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s responded %d to GET %s: %s", c.cfg.Regions[region].Name, response.Status, r.Path, bytes.TrimSpace(body.Bytes()))
-	}
-	return body.Bytes(), nil
 }

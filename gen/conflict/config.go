@@ -53,8 +53,8 @@ const (
 // Runner sends and checks one set of pairs of conflicting writes.
 type Runner struct {
 	cfg                 Config
-	clients             []*client.Client // one client per region
-	writerRegionIndexes []int            // the regions that may receive writes, as indexes into cfg.Regions
+	clients             client.Group // one client per region
+	writerRegionIndexes []int        // the regions that may receive writes, as indexes into cfg.Regions
 
 	initialOverwrites    OverwriteCounts // the regions' counts of overwritten writes when SendPairs began
 	initialOverwritesErr error           // error from reading initialOverwrites
@@ -73,16 +73,13 @@ func New(cfg Config) (*Runner, error) {
 	case cfg.SecondWriteDelay < 0 || cfg.SecondWriteDelay > 0 && cfg.CausallyOrdered:
 		return nil, fmt.Errorf("gap: %v: want 0 or more, and none when the second write is to see the first", cfg.SecondWriteDelay)
 	}
-	c := &Runner{cfg: cfg}
-	if err := c.selectWriterRegions(); err != nil {
+	clients, err := gen.NewClients(cfg.Regions, requestTimeout)
+	if err != nil {
 		return nil, err
 	}
-	for _, r := range cfg.Regions {
-		client, err := r.Client(requestTimeout)
-		if err != nil {
-			return nil, err
-		}
-		c.clients = append(c.clients, client)
+	c := &Runner{cfg: cfg, clients: clients}
+	if err := c.selectWriterRegions(); err != nil {
+		return nil, err
 	}
 	return c, nil
 }
@@ -104,8 +101,4 @@ func (c *Runner) selectWriterRegions() error {
 }
 
 // Close closes the connections to the regions.
-func (c *Runner) Close() {
-	for _, client := range c.clients {
-		client.Close()
-	}
-}
+func (c *Runner) Close() { c.clients.Close() }

@@ -2,9 +2,8 @@ package conflict
 
 import (
 	"errors"
-	"fmt"
 
-	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/gen/history"
 )
 
 // OverwriteCounts counts the overwritten writes of one data class by cause, summed over all regions. Each region counts
@@ -34,12 +33,12 @@ func (c *Runner) OverwritesSinceStart() (OverwriteCounts, error) {
 
 // readOverwriteCounts fetches /ledger from every region, and sums the counts of overwritten writes for the tested data class.
 func (c *Runner) readOverwriteCounts() (sum OverwriteCounts, err error) {
-	for i, r := range c.cfg.Regions {
-		var ledger struct{ Ledger []region.LedgerRow }
-		if err := c.clients[i].Get("/ledger", &ledger); err != nil {
-			return sum, fmt.Errorf("%s: %w", r.Name, err)
+	for _, region := range c.clients {
+		ledger, err := history.ReadLedger(region)
+		if err != nil {
+			return sum, err
 		}
-		for _, row := range ledger.Ledger {
+		for _, row := range ledger {
 			if row.Class == c.cfg.Class.String() {
 				sum.CausallySuperseded += row.Superseded
 				sum.LostToConcurrentWrite += row.Concurrent

@@ -37,10 +37,8 @@ func (c *Runner) SendPairs(ctx context.Context) []SentPair {
 	pairs := make([]SentPair, c.cfg.PairCount)
 	var group errgroup.Group
 	group.SetLimit(maxPairsInFlight)
-	var sent int
 	bar := progress.Start(c.cfg.Progress, "pairs fired", c.cfg.PairCount)
-	gen.SendAtRate(ctx, time.Now(), c.cfg.PairsPerSecond, uint64(c.cfg.PairCount), func(i uint64, _ time.Time) {
-		sent = int(i) + 1
+	sent := gen.SendAtRate(ctx, time.Now(), c.cfg.PairsPerSecond, uint64(c.cfg.PairCount), func(i uint64, _ time.Time) {
 		group.Go(func() error {
 			pairs[i].Pair = c.PairAt(int(i))
 			c.sendPair(&pairs[i])

@@ -14,12 +14,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// RegionClient is a region's name and a client for that region.
-type RegionClient struct {
-	Name string
-	*client.Client
-}
-
 // runMarker is a record stored in the regions that holds the ID of a recorded run. It lets the checker confirm that a
 // history belongs to this deployment.
 type runMarker struct {
@@ -31,7 +25,7 @@ func runMarkerKey(prefix string) string { return prefix + "history" }
 // WriteRunMarker stores the run's ID in the regions, to mark the key prefix as used. It fails if an earlier recorded
 // run used the prefix, because the checker could not distinguish the writes of the two runs. Unrecorded runs write no
 // marker, so the caller must avoid their prefixes.
-func WriteRunMarker(regions []RegionClient, prefix, run string) error {
+func WriteRunMarker(regions client.Group, prefix, run string) error {
 	for _, r := range regions {
 		found, err := ReadRunMarker(r, prefix)
 		if err != nil {
@@ -57,7 +51,7 @@ const retryTimeout = 10 * time.Second
 
 // writeWithPeerAck sends a write that a second region must store before it is acknowledged (X-Ack: peer). It retries
 // after status 503.
-func writeWithPeerAck(r RegionClient, write request.Request) (err error) {
+func writeWithPeerAck(r *client.Client, write request.Request) (err error) {
 	write.Ack = "peer"
 	ctx, cancel := context.WithTimeout(context.Background(), retryTimeout)
 	defer cancel()
@@ -74,7 +68,7 @@ func writeWithPeerAck(r RegionClient, write request.Request) (err error) {
 
 // writeOncePerRegion sends one write to every region, so that every region's ledger (write statistics) is non-empty. The
 // checker can then detect a region that later loses its ledger.
-func writeOncePerRegion(regions []RegionClient, prefix string) error {
+func writeOncePerRegion(regions client.Group, prefix string) error {
 	for _, r := range regions {
 		if err := writeWithPeerAck(r, request.AddToCounter(runMarkerKey(prefix), 1)); err != nil {
 			return err
@@ -85,7 +79,7 @@ func writeOncePerRegion(regions []RegionClient, prefix string) error {
 
 // ReadRunMarker returns the ID of the recorded run that used the key prefix, as stored in the given region. It returns
 // "" if there is none.
-func ReadRunMarker(r RegionClient, prefix string) (run string, err error) {
+func ReadRunMarker(r *client.Client, prefix string) (run string, err error) {
 	response, err := r.Call(request.Read("profile", runMarkerKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
@@ -101,7 +95,7 @@ func ReadRunMarker(r RegionClient, prefix string) (run string, err error) {
 }
 
 // ReadLedger fetches a region's ledger: the counts of its writes and of what became of them (I9).
-func ReadLedger(r RegionClient) ([]region.LedgerRow, error) {
+func ReadLedger(r *client.Client) ([]region.LedgerRow, error) {
 	var ledger struct{ Ledger []region.LedgerRow }
 	if err := r.Get("/ledger", &ledger); err != nil {
 		return nil, fmt.Errorf("read the ledger of %s: %w", r.Name, err)

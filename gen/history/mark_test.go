@@ -33,7 +33,7 @@ func TestLeaveMark_WaitsForWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := history.WriteRunMarker([]history.RegionClient{{Name: "us", Client: c}}, "r1-", "run"); err != nil || refused != 2 {
+	if err := history.WriteRunMarker(client.Group{c}, "r1-", "run"); err != nil || refused != 2 {
 		t.Errorf("got %v after %d refusals", err, refused)
 	}
 }

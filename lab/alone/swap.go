@@ -144,17 +144,8 @@ func diagnoseFakePeers(ctx context.Context, w *experiment.World) string {
 	if _, err := request.Do(ctx, request.NewClientWithoutProxy(), base, write); err != nil {
 		return "a write with X-Ack: all fails: " + err.Error()
 	}
-	var world region.WorldStatus
-	if err := request.GetJSON(ctx, request.NewClientWithoutProxy(), base, "/world", &world); err != nil {
+	if err := w.CheckHandleOwners([]string{regionUnderTest(w.Topology).Name}, w.Topology.RegionNames()); err != nil {
 		return err.Error()
-	}
-	if !world.AcceptsClaims {
-		return "it refuses claims of handles: " + world.RejectionReason
-	}
-	for _, h := range world.Homes {
-		if h.Owner != h.Home {
-			return fmt.Sprintf("%s has taken over the handles of %s", h.Owner, h.Home)
-		}
 	}
 	return ""
 }

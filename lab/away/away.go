@@ -95,7 +95,7 @@ func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, recordin
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
 	}
-	_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
+	err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 		if err := a.inject(ctx, w); err != nil {
 			return err
 		}
@@ -136,9 +136,10 @@ func (a *Outage) heal(ctx context.Context) (err error) {
 		return err
 	}
 	a.HealedAt = time.Now()
-	if a.RecoveryTime, err = experiment.HealFault(ctx, a.fault); err != nil {
+	if err := experiment.HealFault(ctx, a.fault); err != nil {
 		return err
 	}
+	a.RecoveryTime = time.Since(a.HealedAt)
 	err = chaos.Sleep(ctx, loadAfterRecovery)
 	a.LoadEnd = time.Now()
 	return err

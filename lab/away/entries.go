@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/region"
@@ -99,20 +98,17 @@ func (s survivingLogEntries) corruptedCopy() survivingLogEntries {
 
 // readEntry returns an entry as a region sends it to a peer, or nil if the region does not hold it.
 func readEntry(w *experiment.World, from string, log crdt.Origin, seq uint64) ([]byte, error) {
-	var body bytes.Buffer
-	page := client.Request{Method: http.MethodGet, Path: fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, seq)}
-	response, err := w.Regions[from].Do(page, &body)
+	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, seq)
+	body, status, err := w.Regions[from].Fetch(path)
 	switch {
+	case status == http.StatusGone, err == nil && len(body) == 0:
+		return nil, nil
 	case err != nil:
 		return nil, fmt.Errorf("ask %s: %w", from, err)
-	case response.Status == http.StatusGone, response.Status == http.StatusOK && body.Len() == 0:
-		return nil, nil
-	case response.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s responded %d to GET %s: %s", from, response.Status, page.Path, bytes.TrimSpace(body.Bytes()))
 	}
-	payload, err := region.ReadFrame(bufio.NewReader(&body))
+	payload, err := region.ReadFrame(bufio.NewReader(bytes.NewReader(body)))
 	if err != nil {
-		return nil, fmt.Errorf("read the response of %s to GET %s: %w", from, page.Path, err)
+		return nil, fmt.Errorf("read the response of %s to GET %s: %w", from, path, err)
 	}
 	return payload, nil
 }

@@ -91,8 +91,7 @@ func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResul
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, recording) }, load)
-		return err
+		return recording.SendLoadsDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, recording) }, load)
 	})
 	if err == nil {
 		f.Reads, err = f.countReads(f.HistoryCheck.History)
@@ -135,13 +134,12 @@ func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, rec
 	if f.catchUpTarget, err = w.MaxAppliedVector(others...); err != nil {
 		return err
 	}
-	_, err = recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
+	return recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return f.trackCatchUp(ctx, w, had) })
 		both.Go(func() error { return f.heal(ctx) })
 		return both.Wait()
 	}, readOnlyLoadConfig(w))
-	return err
 }
 
 // The timeout and polling interval of trackCatchUp.

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/report"
 )
 
 const lossHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Then, in
@@ -55,25 +56,23 @@ func DataLossExperiment() experiment.Experiment {
 			if err := validateLossFlags(l); err != nil {
 				return err
 			}
-			var findings []*DataLossResult
-			err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				for _, fault := range l.StringSlice("fault") {
-					f, err := measureLosses(ctx, w, fault)
-					if err != nil {
-						return err
-					}
-					if findings = append(findings, f); f.HistoryCheck.StateDifference != "" {
-						break
-					}
-				}
-				return nil
-			})
-			if err != nil {
-				return err
-			}
-			return l.SaveRecord(buildDataLossReport(findings))
+			return l.MeasureAndSave(ctx, measureEachFault)
 		},
 	}
+}
+
+func measureEachFault(ctx context.Context, w *experiment.World) (*report.Record, error) {
+	var findings []*DataLossResult
+	for _, fault := range w.StringSlice("fault") {
+		f, err := measureLosses(ctx, w, fault)
+		if err != nil {
+			return nil, err
+		}
+		if findings = append(findings, f); f.HistoryCheck.StateDifference != "" {
+			break
+		}
+	}
+	return buildDataLossReport(findings), nil
 }
 
 func validateLossFlags(l *experiment.Lab) error {

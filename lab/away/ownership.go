@@ -38,13 +38,7 @@ func OwnerFailoverExperiment() experiment.Experiment {
 		},
 		ShortRunFlags:     map[string]string{"rounds": "6"},
 		EstimatedDuration: 15 * time.Minute, EstimatedShortDuration: 2 * time.Minute,
-		Run: func(ctx context.Context, l *experiment.Lab) error {
-			found, err := experiment.MeasureEachTopology(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwnerFailover)
-			if err != nil {
-				return err
-			}
-			return l.SaveRecord(buildOwnershipReport(found[0]))
-		},
+		Run: experiment.InOneWorld(measureOwnerFailover),
 	}
 }
 
@@ -67,8 +61,8 @@ type OwnershipRound struct {
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
 const delayBeforeOwnerFault, ownerDowntime = time.Second, 6 * time.Second
 
-func measureOwnerFailover(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
-	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
+func measureOwnerFailover(ctx context.Context, w *experiment.World) (_ *report.Record, err error) {
+	f := &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.NewLoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
 	load.OpsPerSecond, load.Workload.ReleaseHandles = 150, true
 	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
@@ -90,10 +84,11 @@ func measureOwnerFailover(ctx context.Context, w *experiment.World) (f *Ownershi
 		_, err := w.AwaitReplication(ctx)
 		return err
 	})
-	if err == nil {
-		f.analyseHistory(f.HistoryCheck.History, w.Topology.Handles)
+	if err != nil {
+		return nil, err
 	}
-	return f, err
+	f.analyseHistory(f.HistoryCheck.History, w.Topology.Handles)
+	return buildOwnershipReport(f), nil
 }
 
 // analyseHistory computes from the client history h how long each failed region's handles (unique names) were

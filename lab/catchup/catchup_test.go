@@ -39,7 +39,6 @@ type databases struct{ *regiontest.World }
 func (d databases) OpenDatabase(region string) (*sql.DB, error) {
 	return sql.Open("postgres", d.World.DSN(region))
 }
-func (d databases) DSN(region string) (string, error) { return d.World.DSN(region), nil }
 
 // What a round reports is all that was written, from its being missing to its being there.
 func TestRun_CountsTheWholeBacklog(t *testing.T) {

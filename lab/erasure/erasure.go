@@ -118,8 +118,7 @@ func (t *experimentRun) run(ctx context.Context, l *experiment.Lab) error {
 		others := w.NewLoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.KeysPerClass, others.AckLevel = 1000, "peer"
 		t.HistoryCheck, err = w.RecordAndCheckHistory(ctx, others, func(recording experiment.HistoryRecording) error {
-			_, err := recording.SendLoadsDuring(ctx, t.measure, others)
-			return err
+			return recording.SendLoadsDuring(ctx, t.measure, others)
 		})
 		return err
 	})

@@ -29,7 +29,7 @@ func (t *experimentRun) eraseUnderFaults(ctx context.Context, r *erasureRound) e
 		return err
 	}
 	for _, fault := range []chaos.Fault{kill, restore} {
-		if err := injectAndHeal(ctx, fault); err != nil {
+		if err := experiment.WithFault(ctx, fault); err != nil {
 			return err
 		}
 	}
@@ -39,16 +39,8 @@ func (t *experimentRun) eraseUnderFaults(ctx context.Context, r *erasureRound) e
 	if err := t.writeAfterErasure(r); err != nil {
 		return err
 	}
-	_, err = experiment.HealFault(ctx, cut)
+	err = experiment.HealFault(ctx, cut)
 	r.FaultDuration = time.Since(begun)
-	return err
-}
-
-func injectAndHeal(ctx context.Context, fault chaos.Fault) error {
-	if err := experiment.InjectFault(ctx, fault); err != nil {
-		return err
-	}
-	_, err := experiment.HealFault(ctx, fault)
 	return err
 }
 

@@ -3,7 +3,6 @@ package experiment
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/pangea-db/pangea/chaos"
 )
@@ -16,13 +15,25 @@ func InjectFault(ctx context.Context, f chaos.Fault) error {
 	return nil
 }
 
-// HealFault heals f and returns how long that took. For a lost region, this is the time until the region serves again.
-func HealFault(ctx context.Context, f chaos.Fault) (time.Duration, error) {
-	begun := time.Now()
+// HealFault heals f, and adds the command that does so to any error. It waits until a lost region serves again.
+func HealFault(ctx context.Context, f chaos.Fault) error {
 	if err := f.Heal(ctx); err != nil {
-		return 0, fmt.Errorf("%s: %w", f.HealCommand, err)
+		return fmt.Errorf("%s: %w", f.HealCommand, err)
 	}
-	return time.Since(begun), nil
+	return nil
+}
+
+// WithFault injects f, calls each function of during in order, and heals f. After an error the fault stays in effect.
+func WithFault(ctx context.Context, f chaos.Fault, during ...func() error) error {
+	if err := InjectFault(ctx, f); err != nil {
+		return err
+	}
+	for _, do := range during {
+		if err := do(); err != nil {
+			return err
+		}
+	}
+	return HealFault(ctx, f)
 }
 
 // SaveDisks makes a point-in-time copy of the region's database and stream, which a later fault can restore.

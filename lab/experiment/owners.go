@@ -19,7 +19,7 @@ func (w *World) AwaitHandleOwners(ctx context.Context, homeRegions ...string) er
 	var reason error
 	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
 		last := reason
-		if reason = w.checkHandleOwners(homeRegions); reason != nil && (last == nil || last.Error() != reason.Error()) {
+		if reason = w.CheckHandleOwners(w.Topology.RegionNames(), homeRegions); reason != nil && (last == nil || last.Error() != reason.Error()) {
 			w.Logf("waiting: %v", reason)
 		}
 		return reason == nil, nil
@@ -30,10 +30,10 @@ func (w *World) AwaitHandleOwners(ctx context.Context, homeRegions ...string) er
 	return nil
 }
 
-// checkHandleOwners returns an error if a region refuses writes to handles (unique names), or if ownership has not
-// failed back to all homeRegions.
-func (w *World) checkHandleOwners(homeRegions []string) error {
-	for _, name := range w.Topology.RegionNames() {
+// CheckHandleOwners returns an error if one of askedRegions refuses writes to handles (unique names), or reports that
+// ownership has not failed back to all homeRegions.
+func (w *World) CheckHandleOwners(askedRegions, homeRegions []string) error {
+	for _, name := range askedRegions {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {
 			return fmt.Errorf("read the owners of handles from %s: %w", name, err)

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
@@ -14,15 +15,8 @@ func RunEvery(interval time.Duration, do func()) (end func()) {
 	ctx, stop := context.WithCancel(context.Background())
 	var doing sync.WaitGroup
 	doing.Go(func() {
-		tick := time.NewTicker(interval)
-		defer tick.Stop()
-		for ctx.Err() == nil {
-			select {
-			case <-ctx.Done():
-			case <-tick.C:
-			}
-			do()
-		}
+		gen.RunEvery(ctx, interval, do)
+		do()
 	})
 	return func() {
 		stop()

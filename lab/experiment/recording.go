@@ -74,23 +74,22 @@ func (r HistoryRecording) SendLoad(ctx context.Context, cfg gen.Config) (*gen.Re
 	return r.Run(ctx, load), nil
 }
 
-// SendLoadsDuring sends the given workloads for as long as the callback do runs, and returns their results. It cancels the
-// callback's context if a workload cannot be recorded.
-func (r HistoryRecording) SendLoadsDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
-	results := make([]*gen.Result, len(loads))
+// SendLoadsDuring sends the given workloads for as long as the callback do runs. It cancels the callback's context if
+// a workload cannot be recorded.
+func (r HistoryRecording) SendLoadsDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var sending errgroup.Group
-	for i, cfg := range loads {
-		sending.Go(func() (err error) {
+	for _, cfg := range loads {
+		sending.Go(func() error {
 			defer stop()
-			results[i], err = r.SendLoad(ctx, cfg)
+			_, err := r.SendLoad(ctx, cfg)
 			return err
 		})
 	}
 	err := do(ctx)
 	stop()
-	return results, errors.Join(sending.Wait(), err)
+	return errors.Join(sending.Wait(), err)
 }
 
 // HistoryCheckResult is the result of checking a history against the final state of the regions.

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/meter"
+	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/local/running"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/local/verify"
@@ -38,7 +39,6 @@ type World struct {
 // databases that they create.
 type Databases interface {
 	OpenDatabase(region string) (*sql.DB, error)
-	DSN(region string) (string, error)
 }
 
 // MeasureEachTopology starts a cluster for each topology in worlds, one after the other, and calls measure on it. It returns the
@@ -57,13 +57,25 @@ func MeasureEachTopology[F any](ctx context.Context, l *Lab, worlds []*topology.
 	return findings, nil
 }
 
+// InOneWorld returns an Experiment.Run that only calls Lab.MeasureAndSave.
+func InOneWorld(measure func(context.Context, *World) (*report.Record, error)) func(context.Context, *Lab) error {
+	return func(ctx context.Context, l *Lab) error { return l.MeasureAndSave(ctx, measure) }
+}
+
+// MeasureAndSave calls measure with a cluster of the user's topology, and saves the record that it returns.
+func (l *Lab) MeasureAndSave(ctx context.Context, measure func(context.Context, *World) (*report.Record, error)) error {
+	records, err := MeasureEachTopology(ctx, l, []*topology.Topology{l.BaseTopology()}, measure)
+	if err != nil {
+		return err
+	}
+	return l.SaveRecord(records[0])
+}
+
 // WithWorld calls do with a new, temporary cluster of the given topology. With the flag -running it uses the user's
 // running cluster instead, and skips the call if that cluster has a different topology.
 func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*World) error) error {
 	if !l.Bool("running") {
-		return l.WithFreshStack(ctx, world, func(fresh *stack.Stack) error {
-			return l.withClients(ctx, &World{Topology: fresh.Topology(), Processes: fresh, Databases: fresh}, do)
-		})
+		return l.withFreshWorld(ctx, world, do)
 	}
 	if !reflect.DeepEqual(world, l.BaseTopology()) {
 		l.Logf("left out: a part that needs another topology.yaml")
@@ -79,8 +91,8 @@ func (l *Lab) WithWorld(ctx context.Context, world *topology.Topology, do func(*
 	return l.withClients(ctx, &World{Topology: world, Processes: parts}, do)
 }
 
-// WithFreshStack starts the processes of a new, empty cluster on this machine, calls do, and deletes the cluster.
-func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
+// withFreshWorld starts the processes of a new, empty cluster on this machine, calls do, and deletes the cluster.
+func (l *Lab) withFreshWorld(ctx context.Context, world *topology.Topology, do func(*World) error) (err error) {
 	l.stack.PostgresTemplateDir = resolvePath(l.Command, ".pangea/template")
 	p := progress.StartServiceBar(l.Out(), len(l.stack.ProcessNames()), stack.ProgressStarting, stack.ProgressReady)
 	fresh, err := l.stack.StartTemporaryStack(ctx, world, func(part, note string) {
@@ -93,7 +105,7 @@ func (l *Lab) WithFreshStack(ctx context.Context, world *topology.Topology, do f
 		return err
 	}
 	defer func() { err = errors.Join(err, l.deleteStack(context.WithoutCancel(ctx), fresh)) }()
-	return do(fresh)
+	return l.withClients(ctx, &World{Topology: fresh.Topology(), Processes: fresh, Databases: fresh}, do)
 }
 
 // requestTimeout bounds one request to a region.

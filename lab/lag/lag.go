@@ -19,6 +19,7 @@ import (
 
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/report"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and
@@ -62,24 +63,18 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	var rounds []trialsAtRisingRates
-	var difference string
-	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
+	return l.MeasureAndSave(ctx, func(ctx context.Context, w *experiment.World) (*report.Record, error) {
+		var rounds []trialsAtRisingRates
 		for i := range l.Int("rounds") {
 			l.Logf("round %d of %d", i+1, l.Int("rounds"))
 			climbed, err := runIncreasingRates(ctx, w, asked)
 			if err != nil {
-				return fmt.Errorf("round %d: %w", i+1, err)
+				return nil, fmt.Errorf("round %d: %w", i+1, err)
 			}
 			rounds = append(rounds, climbed)
 		}
-		difference = w.StateDifference(ctx)
-		return nil
+		return buildRecord(rounds, w.StateDifference(ctx)), nil
 	})
-	if err != nil {
-		return err
-	}
-	return l.SaveRecord(buildRecord(rounds, difference))
 }
 
 // unlimitedRate is the Load.Rate that means "as fast as possible". The last step of each round uses it.
@@ -88,16 +83,9 @@ const unlimitedRate = 0
 // runIncreasingRates runs one trial at each configured write rate, followed by a trial without a rate limit. It skips the
 // remaining rates once the regions are saturated.
 func runIncreasingRates(ctx context.Context, w *experiment.World, baseLoad load.Load) (trials trialsAtRisingRates, err error) {
-	try := func(rate float64) (*load.Trial, error) {
-		step, err := baseLoad.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
-		if err == nil {
-			trials = append(trials, step)
-			w.Logf("%s", step)
-		}
-		return step, err
-	}
 	for _, rate := range w.FloatSlice("rates") {
-		step, err := try(rate)
+		step, err := baseLoad.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
+		trials = append(trials, step)
 		if err != nil || step.DrainTime < 0 {
 			return trials, err
 		}
@@ -105,8 +93,8 @@ func runIncreasingRates(ctx context.Context, w *experiment.World, baseLoad load.
 			break
 		}
 	}
-	_, err = try(unlimitedRate)
-	return trials, err
+	last, err := baseLoad.WithRate(unlimitedRate, w.Duration("step")).RunTrial(ctx, w)
+	return append(trials, last), err
 }
 
 // minAchievedFraction is the fraction of the offered rate below which the regions count as saturated.

@@ -14,14 +14,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/urfave/cli/v3"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and times
@@ -42,15 +43,7 @@ func Experiment() experiment.Experiment {
 		ShortRunFlags:        map[string]string{"writes": "100"},
 		SupportsRunningWorld: true,
 		EstimatedDuration:    2 * time.Minute, EstimatedShortDuration: 50 * time.Second,
-		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				f, err := measure(ctx, w)
-				if err != nil {
-					return err
-				}
-				return l.SaveRecord(f.buildRecord())
-			})
-		},
+		Run: experiment.InOneWorld(measure),
 	}
 }
 
@@ -87,7 +80,6 @@ type SlowLinkResult struct {
 }
 
 const (
-	maxRecordableLatency = time.Minute
 	// warmUpWrites is the number of initial writes that are not timed, while connections and query plans are set up.
 	warmUpWrites = 20
 	// writeInterval is the minimum interval between two writes of a client.
@@ -95,7 +87,7 @@ const (
 )
 
 // measure times all kinds of writes. The world must have no other load.
-func measure(ctx context.Context, w *experiment.World) (*Results, error) {
+func measure(ctx context.Context, w *experiment.World) (*report.Record, error) {
 	if err := w.AwaitHandleOwners(ctx, w.Topology.RegionNames()...); err != nil {
 		return nil, err
 	}
@@ -112,8 +104,10 @@ func measure(ctx context.Context, w *experiment.World) (*Results, error) {
 		return nil, err
 	}
 	f := &Results{Stats: costs}
-	f.SlowLink, err = m.measureSlowLink(ctx)
-	return f, err
+	if f.SlowLink, err = m.measureSlowLink(ctx); err != nil {
+		return nil, err
+	}
+	return f.buildRecord(), nil
 }
 
 type latencyMeasurer struct {
@@ -139,23 +133,16 @@ func (m *latencyMeasurer) measureWriteKinds(ctx context.Context, kinds []WriteKi
 	bar := progress.Start(m.Out(), "writes", total)
 	defer bar.End()
 	costs := make([]Stats, len(kinds))
-	var running errgroup.Group
-	for i, kind := range kinds {
-		running.Go(func() (err error) {
-			costs[i], err = m.measureWriteKind(ctx, kind, kind.sampleCount(writes), bar.Step)
-			return err
-		})
-	}
-	if err := running.Wait(); err != nil {
-		return nil, err
-	}
+	parallel.ForEach(kinds, func(i int, kind WriteKind) {
+		costs[i] = m.measureWriteKind(ctx, kind, kind.sampleCount(writes), bar.Step)
+	})
 	return costs, ctx.Err()
 }
 
 // measureWriteKind times sequential writes of one kind, and calls onProgress before each write.
-func (m *latencyMeasurer) measureWriteKind(ctx context.Context, kind WriteKind, writes int, onProgress func()) (Stats, error) {
+func (m *latencyMeasurer) measureWriteKind(ctx context.Context, kind WriteKind, writes int, onProgress func()) Stats {
 	cost := Stats{WriteKind: kind, RTT: m.Topology.RoundTripTime(kind.ClientRegion, kind.OwnerRegion)}
-	times := hdrhistogram.New(1, maxRecordableLatency.Microseconds(), 3)
+	var times []float64
 	tick := time.NewTicker(writeInterval)
 	defer tick.Stop()
 	for i := -warmUpWrites; i < writes && ctx.Err() == nil; i++ {
@@ -167,18 +154,15 @@ func (m *latencyMeasurer) measureWriteKind(ctx context.Context, kind WriteKind, 
 			cost.Failed++
 		} else if i < 0 {
 			continue
-		} else if err := times.RecordValue(time.Since(sent).Microseconds()); err != nil {
-			return cost, err
+		} else {
+			times = append(times, float64(time.Since(sent)))
 		}
 		<-tick.C
 	}
-	cost.Count = times.TotalCount()
-	cost.P50, cost.P99, cost.Max = quantile(times, 50), quantile(times, 99), time.Duration(times.Max())*time.Microsecond
-	return cost, nil
-}
-
-func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
-	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
+	s := trend.Summarise(times)
+	cost.Count = int64(s.Count)
+	cost.P50, cost.P99, cost.Max = time.Duration(s.Median), time.Duration(s.P99), time.Duration(s.Max)
+	return cost
 }
 
 // nextKey returns an unused key. If kind names an owner region, the key falls into one of that region's shards.

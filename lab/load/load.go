@@ -1,6 +1,7 @@
 package load
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
@@ -93,4 +96,25 @@ func (l Load) DescribeRate() string {
 		return "as many writes/s as possible"
 	}
 	return fmt.Sprintf("%.0f writes/s", l.Rate)
+}
+
+// SendBatches sends n writes to a region in batches of the given size, and calls onBatch with the size of each. It fails
+// if a write is refused. writeJSON returns the i-th write.
+func SendBatches(ctx context.Context, to *client.Client, n, size int, writeJSON func(i int) string, onBatch func(writes int)) error {
+	for from := 0; from < n && ctx.Err() == nil; from += size {
+		var body []byte
+		lines := min(size, n-from)
+		for i := range lines {
+			body = append(append(body, writeJSON(from+i)...), '\n')
+		}
+		a, err := to.Call(request.Batch(body))
+		if err != nil {
+			return fmt.Errorf("write a batch: %w", err)
+		}
+		if done := bytes.Count(a.NDJSONBody, []byte(`{"status":200`)); done != lines {
+			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.NDJSONBody)
+		}
+		onBatch(lines)
+	}
+	return ctx.Err()
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// RunTrial sends the load to all regions, and measures until they have applied all of it.
+// RunTrial sends the load to all regions, measures until they have applied all of it, and prints a summary.
 func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error) {
 	m := meter.New(w.Topology, w.Processes, l.sampleInterval(), nil)
 	t := &Trial{Load: l, started: time.Now()}
@@ -38,6 +38,7 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 		t.DrainTime, err = -1, nil
 	}
 	t.addResults(responses, m)
+	w.Logf("%s", t)
 	return t, err
 }
 

@@ -39,13 +39,21 @@ func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, e
 		return ResponseStats{}, err
 	}
 	defer os.Remove(file)
+	return RunPerRegion(ctx, "wrk", to, func(ctx context.Context, i int) (ResponseStats, error) {
+		return l.runWrk(ctx, l.wrkArguments(i, to, file))
+	})
+}
+
+// RunPerRegion runs the named program against all regions concurrently, by calling run with the index of each, and
+// combines the statistics. The first error cancels the other calls.
+func RunPerRegion(ctx context.Context, program string, to []topology.Region, run func(context.Context, int) (ResponseStats, error)) (ResponseStats, error) {
 	responses := make([]ResponseStats, len(to))
 	sending, one := errgroup.WithContext(ctx)
 	for i, region := range to {
 		sending.Go(func() error {
 			var err error
-			if responses[i], err = l.runWrk(one, l.wrkArguments(i, to, file)); err != nil {
-				return fmt.Errorf("wrk on %s: %w", region.Name, err)
+			if responses[i], err = run(one, i); err != nil {
+				return fmt.Errorf("%s on %s: %w", program, region.Name, err)
 			}
 			return nil
 		})

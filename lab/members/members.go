@@ -97,7 +97,7 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 		load, stay := w.NewLoadConfig(keyPrefix, workloadMix), w.Topology.RegionNames()[:initialRegionCount]
 		load.Targets = load.Targets[:initialRegionCount]
 		r.HistoryCheck, err = w.RecordAndCheckHistory(ctx, load, func(recording experiment.HistoryRecording) error {
-			_, err := recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
+			return recording.SendLoadsDuring(ctx, func(ctx context.Context) error {
 				n := &addedRegionClients{World: w, recording: recording, stopFuncByRegion: map[string]func() error{}}
 				defer n.stopAll()
 				if r.ChangesMembership {
@@ -108,7 +108,6 @@ func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, 
 				}
 				return r.runSteadyStage(ctx, w)
 			}, load)
-			return err
 		})
 		if err == nil {
 			r.analyseHistory(r.HistoryCheck.History, stay, w.Topology.RegionNames())

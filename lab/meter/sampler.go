@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
-	"fmt"
 	"maps"
-	"net/http"
 	"sync"
 	"time"
 
@@ -51,7 +49,7 @@ type sampler struct {
 	processSet ProcessSet
 	pids       map[string]int // cached pids, by process name
 	tracker    *cpuTracker
-	regions    map[string]*client.Client
+	regions    client.Group
 	databases  map[string]*sql.DB // empty if WAL is not measured
 }
 
@@ -60,15 +58,15 @@ type sampler struct {
 const sampleTimeout = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
-	s := &sampler{processSet: m.processes, tracker: newCPUTracker(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
-	for _, r := range gen.RegionEndpoints(m.world) {
-		var err error
-		if s.regions[r.Name], err = r.Client(sampleTimeout); err != nil {
-			return nil, err
-		}
-		if m.openDatabase == nil {
-			continue
-		}
+	regions, err := gen.NewClients(gen.RegionEndpoints(m.world), sampleTimeout)
+	if err != nil {
+		return nil, err
+	}
+	s := &sampler{processSet: m.processes, tracker: newCPUTracker(), regions: regions, databases: map[string]*sql.DB{}}
+	if m.openDatabase == nil {
+		return s, nil
+	}
+	for _, r := range regions {
 		if s.databases[r.Name], err = m.openDatabase(r.Name); err != nil {
 			return nil, err
 		}
@@ -77,9 +75,7 @@ func newSampler(m *Meter) (*sampler, error) {
 }
 
 func (s *sampler) close() {
-	for _, c := range s.regions {
-		c.Close()
-	}
+	s.regions.Close()
 	for _, db := range s.databases {
 		_ = db.Close()
 	}
@@ -103,8 +99,8 @@ func (s *sampler) takeSample(ctx context.Context, extraProcesses map[int32]strin
 			}
 		})
 	}
-	for name, region := range s.regions {
-		ask(func(one *sample) error { return one.scrapeRegion(name, region) })
+	for _, region := range s.regions {
+		ask(func(one *sample) error { return one.scrapeRegion(region.Name, region) })
 	}
 	for name, db := range s.databases {
 		ask(func(one *sample) error {
@@ -149,15 +145,11 @@ func (s *sampler) refreshPids(ctx context.Context) (err error) {
 
 // ScrapeMetrics fetches and parses a region's /metrics.
 func ScrapeMetrics(c *client.Client) (scrape.Metrics, error) {
-	var body bytes.Buffer
-	response, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
+	body, _, err := c.Fetch("/metrics")
 	if err != nil {
 		return nil, err
 	}
-	if response.Status != http.StatusOK {
-		return nil, fmt.Errorf("/metrics returned %d", response.Status)
-	}
-	return scrape.Read(&body)
+	return scrape.Read(bytes.NewReader(body))
 }
 
 // scrapeRegion adds the named region's metrics to the sample.

@@ -28,12 +28,11 @@ const cleanupTimeout = 2 * time.Minute
 // erasureLoad writes and erases the data of test persons during a run.
 type erasureLoad struct {
 	*people.People
-	plan        faultPlan
-	out         io.Writer
-	startedAt   time.Time
-	regionNames []string
-	regions     []*client.Client  // one client per region; not shared with World.Regions, whose clients a membership change may close
-	erasures    []*people.Erasure // the acknowledged erasure of each person, or nil
+	plan      faultPlan
+	out       io.Writer
+	startedAt time.Time
+	regions   client.Group      // one client per region; not shared with World.Regions, whose clients a membership change may close
+	erasures  []*people.Erasure // the acknowledged erasure of each person, or nil
 }
 
 // isInControlGroup reports whether person is in the control group, whose data must remain.
@@ -44,21 +43,18 @@ func (o *runResult) runWithErasures(ctx context.Context, w *experiment.World, p 
 	if p.load.erasures.personCount == 0 {
 		return injectFaults()
 	}
-	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Erasure, p.load.erasures.personCount)}
-	for _, r := range gen.RegionEndpoints(w.Topology) {
-		c, err := r.Client(clientTimeout)
-		if err != nil {
-			return err
-		}
-		defer c.Close()
-		t.regionNames, t.regions = append(t.regionNames, r.Name), append(t.regions, c)
+	regions, err := gen.NewClients(gen.RegionEndpoints(w.Topology), clientTimeout)
+	if err != nil {
+		return err
 	}
+	defer regions.Close()
+	t := &erasureLoad{People: people.New(p.load.seed), plan: p, regions: regions, out: w.Out(), startedAt: time.Now(), erasures: make([]*people.Erasure, p.load.erasures.personCount)}
 	living, stop := context.WithCancel(ctx)
 	var workers sync.WaitGroup
 	for person := range t.erasures {
 		workers.Go(func() { t.writeAndErase(living, person) })
 	}
-	err := injectFaults()
+	err = injectFaults()
 	stop()
 	workers.Wait()
 	if err != nil {
@@ -89,7 +85,7 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 	for wait := time.Duration(ordered) - time.Since(t.startedAt); !isInControlGroup(person) && chaos.Sleep(ctx, wait) == nil; wait = time.Second {
 		at := r.IntN(len(t.regions))
 		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
-			t.logf("%s takes the erasure %s of person %d", t.regionNames[at], order.ID, person)
+			t.logf("%s takes the erasure %s of person %d", t.regions[at].Name, order.ID, person)
 			t.erasures[person] = order
 			t.writeAfterErasure(order)
 			return
@@ -100,9 +96,9 @@ func (t *erasureLoad) writeAndErase(ctx context.Context, person int) {
 // writeAfterErasure writes an erased person's data to regions that have not received the erasure yet. The erasure must
 // remove that data too. Regions that may be rolled back are skipped, because their writes may legitimately survive.
 func (t *erasureLoad) writeAfterErasure(order *people.Erasure) {
-	parallel.ForEach(t.regions, func(i int, c *client.Client) {
-		if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(t.regionNames[i]) {
-			t.logf("%s takes %d late writes of person %d", t.regionNames[i], t.WriteAfterErasure(order.Person, c), order.Person)
+	parallel.ForEach(t.regions, func(_ int, c *client.Client) {
+		if _, err := order.Status(c); errors.Is(err, people.ErrUnknownErasure) && !t.plan.mayRollBackDisks(c.Name) {
+			t.logf("%s takes %d late writes of person %d", c.Name, t.WriteAfterErasure(order.Person, c), order.Person)
 		}
 	})
 }

@@ -110,7 +110,7 @@ func (o *runResult) runAndCheck(ctx context.Context, w *experiment.World, p faul
 		return w.RecordAndCheckHistory(ctx, loads[0], func(result experiment.HistoryRecording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
-					_, err := result.SendLoadsDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
+					err := result.SendLoadsDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
 					return o.recordIfViolation(err)
 				})
 			})

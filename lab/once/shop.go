@@ -137,12 +137,6 @@ func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 func (s *shop) injectAndHeal(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	s.bar.Printf("%sorders: %s", s.keyPrefix, fault.Name)
-	if err := experiment.InjectFault(ctx, fault); err != nil {
-		return 0, err
-	}
-	if err := chaos.Sleep(ctx, s.Duration("away")); err != nil {
-		return 0, err
-	}
-	_, err := experiment.HealFault(ctx, fault)
+	err := experiment.WithFault(ctx, fault, func() error { return chaos.Sleep(ctx, s.Duration("away")) })
 	return time.Since(begun), err
 }

@@ -37,19 +37,19 @@ func CRDTExperiment() experiment.Experiment {
 		ShortRunFlags:        map[string]string{"pairs": "500"},
 		SupportsRunningWorld: true,
 		EstimatedDuration:    2 * time.Minute, EstimatedShortDuration: 25 * time.Second,
-		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				classes := workload.MergeableClasses()
-				f, err := runConflictingWrites(ctx, w, conflict.Config{
-					KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
-				}, classes, sendWithoutFault)
-				if err != nil {
-					return err
-				}
-				return l.SaveRecord(buildCRDTReport(f))
-			})
-		},
+		Run: experiment.InOneWorld(measureClasses),
 	}
+}
+
+func measureClasses(ctx context.Context, w *experiment.World) (*report.Record, error) {
+	classes := workload.MergeableClasses()
+	f, err := runConflictingWrites(ctx, w, conflict.Config{
+		KeyPrefix: keyPrefix(w, "pair"), PairCount: w.Int("pairs"), PairsPerSecond: w.Float("rate") / float64(len(classes)),
+	}, classes, sendWithoutFault)
+	if err != nil {
+		return nil, err
+	}
+	return buildCRDTReport(f), nil
 }
 
 func buildCRDTReport(f *ConflictResults) *report.Record {

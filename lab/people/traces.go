@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -83,7 +84,7 @@ func locationOfTable(table string) string {
 
 // searchPeerEndpoints searches the logs and the snapshot that region serves to its peers.
 func (p *People) searchPeerEndpoints(w *experiment.World, region string, in map[string]search.MarkerSet) error {
-	peers := slices.DeleteFunc(w.Topology.RegionNames(), func(name string) bool { return name == region })
+	peers := w.Topology.Peers(region)
 	if len(peers) == 0 {
 		return nil
 	}
@@ -96,12 +97,8 @@ func (t FoundMarkers) ForPersons(persons []int) FoundMarkers {
 	for region, places := range t {
 		some[region] = map[string]search.MarkerSet{}
 		for location, found := range places {
-			some[region][location] = search.MarkerSet{}
-			for number := range found {
-				if slices.Contains(persons, number/markersPerPerson) {
-					some[region][location][number] = true
-				}
-			}
+			some[region][location] = maps.Clone(found)
+			maps.DeleteFunc(some[region][location], func(number int, _ bool) bool { return !slices.Contains(persons, number/markersPerPerson) })
 		}
 	}
 	return some

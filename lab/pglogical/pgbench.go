@@ -14,8 +14,6 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/pangea-db/pangea/lab/load"
 )
 
@@ -33,21 +31,10 @@ func (m *mesh) sendLoad(ctx context.Context, l load.Load) (sum load.ResponseStat
 	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l.RowsPerRequest)), 0o644); err != nil {
 		return sum, fmt.Errorf("write pgbench's script: %w", err)
 	}
-	names := m.stack.Topology().RegionNames()
-	responses := make([]load.ResponseStats, len(names))
-	sending, one := errgroup.WithContext(ctx)
-	for i, name := range names {
-		sending.Go(func() (err error) {
-			if responses[i], err = m.runPgbench(one, name, l, l.Seed*len(names)+i, dir); err != nil {
-				return fmt.Errorf("pgbench on %s: %w", name, err)
-			}
-			return nil
-		})
-	}
-	if err := sending.Wait(); err != nil {
-		return sum, errors.Join(ctx.Err(), err)
-	}
-	return load.SumResponseStats(responses), nil
+	regions := m.stack.Topology().Regions
+	return load.RunPerRegion(ctx, "pgbench", regions, func(ctx context.Context, i int) (load.ResponseStats, error) {
+		return m.runPgbench(ctx, regions[i].Name, l, l.Seed*len(regions)+i, dir)
+	})
 }
 
 func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {

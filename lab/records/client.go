@@ -1,11 +1,10 @@
 package records
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/load"
 )
 
 func (t *experimentRun) sendRequest(r request.Request) (request.Response, error) {
@@ -14,22 +13,8 @@ func (t *experimentRun) sendRequest(r request.Request) (request.Response, error)
 
 // sendBatches sends n writes in batches of the given size. writeJSON returns the i-th write.
 func (t *experimentRun) sendBatches(ctx context.Context, n, size int, writeJSON func(i int) string) error {
-	for from := 0; from < n && ctx.Err() == nil; from += size {
-		var body []byte
-		lines := min(size, n-from)
-		for i := range lines {
-			body = append(append(body, writeJSON(from+i)...), '\n')
-		}
-		a, err := t.sendRequest(request.Batch(body))
-		if err != nil {
-			return fmt.Errorf("write a batch: %w", err)
-		}
-		if done := bytes.Count(a.NDJSONBody, []byte(`{"status":200`)); done != lines {
-			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.NDJSONBody)
-		}
-		t.BatchedWriteCount += uint64(lines)
-	}
-	return nil
+	count := func(writes int) { t.BatchedWriteCount += uint64(writes) }
+	return load.SendBatches(ctx, t.Regions[t.Topology.RegionNames()[0]], n, size, writeJSON, count)
 }
 
 // populate sends n writes and waits until all regions have applied them.

@@ -8,6 +8,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/report"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), writes -keys
@@ -39,7 +40,7 @@ func Experiment() experiment.Experiment {
 		},
 		ShortRunFlags:     map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
 		EstimatedDuration: 20 * time.Minute, EstimatedShortDuration: 100 * time.Second,
-		Run: run,
+		Run: experiment.InOneWorld(runSteps),
 	}
 }
 
@@ -59,20 +60,13 @@ type experimentRun struct {
 	deletedCount int // number of listed records deleted so far
 }
 
-func run(ctx context.Context, l *experiment.Lab) error {
-	t := &experimentRun{}
-	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-		t.World = w
-		for _, step := range []func(context.Context) error{t.measureListing, t.runPhases, t.expireSessions, t.deleteSessions, t.deleteLargeTagSet} {
-			if err := step(ctx); err != nil {
-				return err
-			}
+func runSteps(ctx context.Context, w *experiment.World) (*report.Record, error) {
+	t := &experimentRun{World: w}
+	for _, step := range []func(context.Context) error{t.measureListing, t.runPhases, t.expireSessions, t.deleteSessions, t.deleteLargeTagSet} {
+		if err := step(ctx); err != nil {
+			return nil, err
 		}
-		t.FinalStateDifference = w.StateDifference(ctx)
-		return nil
-	})
-	if err != nil {
-		return err
 	}
-	return l.SaveRecord(t.buildRecord())
+	t.FinalStateDifference = w.StateDifference(ctx)
+	return t.buildRecord(), nil
 }

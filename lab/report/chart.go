@@ -2,6 +2,7 @@ package report
 
 import (
 	"image/color"
+	"io"
 	"math"
 
 	"gonum.org/v1/plot"
@@ -40,8 +41,11 @@ const (
 	chartMargin = vg.Inch / 9
 )
 
-// drawCharts draws the charts one below the other on an SVG canvas.
-func drawCharts(charts []Chart) (*vgsvg.Canvas, error) {
+// writeChartsSVG draws the charts one below the other. Without charts it writes nothing.
+func writeChartsSVG(out io.Writer, charts []Chart) error {
+	if len(charts) == 0 {
+		return nil
+	}
 	svg := vgsvg.New(chartWidth, chartHeight*vg.Length(len(charts)))
 	canvas := draw.New(svg)
 	canvas.SetColor(color.White) // opaque background, so that the chart is readable on a dark page
@@ -49,10 +53,11 @@ func drawCharts(charts []Chart) (*vgsvg.Canvas, error) {
 	tiles := draw.Tiles{Rows: len(charts), Cols: 1, PadTop: chartMargin, PadBottom: chartMargin, PadLeft: chartMargin, PadRight: chartMargin, PadY: 2 * chartMargin}
 	for i, c := range charts {
 		if err := c.draw(tiles.At(canvas, 0, i)); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return svg, nil
+	_, err := svg.WriteTo(out)
+	return err
 }
 
 // draw draws the chart on tile, with the legend to the right of the curves.

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 )
@@ -28,7 +27,7 @@ func (r *Record) Write(dir string) error {
 		return fmt.Errorf("encode record %s: %w", r.Name, err)
 	}
 	var svg bytes.Buffer
-	if err := r.writeChartsSVG(&svg); err != nil {
+	if err := writeChartsSVG(&svg, r.Charts); err != nil {
 		return fmt.Errorf("draw the curves of %s: %w", r.Name, err)
 	}
 	// Write NAME.json last: its presence makes README.md link to the other files.
@@ -44,18 +43,6 @@ func (r *Record) Write(dir string) error {
 		}
 	}
 	return WriteIndex(dir)
-}
-
-func (r *Record) writeChartsSVG(out io.Writer) error {
-	if len(r.Charts) == 0 {
-		return nil
-	}
-	svg, err := drawCharts(r.Charts)
-	if err != nil {
-		return err
-	}
-	_, err = svg.WriteTo(out)
-	return err
 }
 
 // writeAtomically writes content to a temporary file and renames that file to path.

@@ -18,38 +18,28 @@ const (
 	disabledPinCheckSourceLine = `if ev.Key == "" && p.Pins.IsPinned(ev.Class(), ev.Key) {`
 )
 
-// tempBinary is a region binary in a temporary directory.
-type tempBinary struct{ dir, path string }
-
-func (b *tempBinary) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
-
-// buildLeakyRegionBinary builds a deliberately broken region binary from the current checkout. It replicates pinned records,
-// which should stay in one region.
-func buildLeakyRegionBinary(ctx context.Context) (b *tempBinary, err error) {
+// buildLeakyRegionBinary builds a deliberately broken region binary in dir from the current checkout, and returns its
+// path. The binary replicates pinned records, which should stay in one region.
+func buildLeakyRegionBinary(ctx context.Context, dir string) (path string, err error) {
 	const module = "github.com/pangea-db/pangea/"
 	source, err := commandOutput(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
 	if err != nil {
-		return nil, fmt.Errorf("find the source, which this experiment builds a region from: run it in a checkout: %w", err)
+		return "", fmt.Errorf("find the source, which this experiment builds a region from: run it in a checkout: %w", err)
 	}
-	b = &tempBinary{}
-	if b.dir, err = os.MkdirTemp("", "pangea-residency-"); err != nil {
-		return nil, err
-	}
-	b.path = filepath.Join(b.dir, "region")
-	overlay, err := b.writeBuildOverlay(filepath.Join(source, "plan.go"))
+	path = filepath.Join(dir, "region")
+	overlay, err := writeBuildOverlay(dir, filepath.Join(source, "plan.go"))
 	if err == nil {
-		_, err = commandOutput(exec.CommandContext(ctx, "go", "build", "-trimpath", "-overlay", overlay, "-o", b.path, module+"cmd/region"))
+		_, err = commandOutput(exec.CommandContext(ctx, "go", "build", "-trimpath", "-overlay", overlay, "-o", path, module+"cmd/region"))
 	}
 	if err != nil {
-		b.remove()
-		return nil, fmt.Errorf("build a region without the rule: %w", err)
+		return "", fmt.Errorf("build a region without the rule: %w", err)
 	}
-	return b, nil
+	return path, nil
 }
 
 // writeBuildOverlay writes a copy of the Go source file in which disabledPinCheckSourceLine replaces pinCheckSourceLine. It returns the path to pass
 // to `go build -overlay`.
-func (b *tempBinary) writeBuildOverlay(file string) (overlay string, err error) {
+func writeBuildOverlay(dir, file string) (overlay string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return "", err
@@ -57,9 +47,9 @@ func (b *tempBinary) writeBuildOverlay(file string) (overlay string, err error) 
 	if bytes.Count(text, []byte(pinCheckSourceLine)) != 1 {
 		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheckSourceLine)
 	}
-	changed := filepath.Join(b.dir, "plan.go")
+	changed := filepath.Join(dir, "plan.go")
 	replaced, err := json.Marshal(map[string]any{"Replace": map[string]string{file: changed}})
-	overlay = filepath.Join(b.dir, "overlay.json")
+	overlay = filepath.Join(dir, "overlay.json")
 	return overlay, errors.Join(err,
 		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheckSourceLine), []byte(disabledPinCheckSourceLine), 1), 0o644),
 		os.WriteFile(overlay, replaced, 0o644))

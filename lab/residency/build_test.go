@@ -9,11 +9,11 @@ import (
 
 // The source has the rule that the experiment takes out.
 func TestBuild_FindsTheRule(t *testing.T) {
-	b := &tempBinary{dir: t.TempDir()}
-	if _, err := b.writeBuildOverlay(filepath.Join("..", "..", "region", "state", "plan.go")); err != nil {
+	dir := t.TempDir()
+	if _, err := writeBuildOverlay(dir, filepath.Join("..", "..", "region", "state", "plan.go")); err != nil {
 		t.Fatal(err)
 	}
-	text, err := os.ReadFile(filepath.Join(b.dir, "plan.go"))
+	text, err := os.ReadFile(filepath.Join(dir, "plan.go"))
 	if err != nil || !strings.Contains(string(text), disabledPinCheckSourceLine) || strings.Contains(string(text), pinCheckSourceLine) {
 		t.Errorf("the rule is still there (%v)", err)
 	}

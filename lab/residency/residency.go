@@ -12,6 +12,7 @@ package residency
 
 import (
 	"context"
+	"os"
 	"time"
 
 	"github.com/urfave/cli/v3"
@@ -51,14 +52,18 @@ const pinnedKeyPrefix, homeRegion = "gdpr:", "eu"
 const requestTimeout = 10 * time.Second
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	build, err := buildLeakyRegionBinary(ctx)
+	dir, err := os.MkdirTemp("", "pangea-residency-")
 	if err != nil {
 		return err
 	}
-	defer build.remove()
+	defer os.RemoveAll(dir)
+	leakyBinary, err := buildLeakyRegionBinary(ctx, dir)
+	if err != nil {
+		return err
+	}
 	l.UseSmallDisks()
 	f := &Results{}
-	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, build.path) })
+	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, leakyBinary) })
 	if err != nil {
 		return err
 	}

@@ -153,17 +153,13 @@ func (t *experimentRun) writeDuringFault(ctx context.Context, fault chaos.Fault,
 	if err != nil {
 		return err
 	}
-	if err := experiment.InjectFault(ctx, fault); err != nil {
-		return err
-	}
-	t.writePinnedKeys(skipEndpoints...)
-	if afterWrites != nil {
-		if err := afterWrites(); err != nil {
-			return err
+	return experiment.WithFault(ctx, fault, func() error {
+		t.writePinnedKeys(skipEndpoints...)
+		if afterWrites == nil {
+			return nil
 		}
-	}
-	_, err = experiment.HealFault(ctx, fault)
-	return err
+		return afterWrites()
+	})
 }
 
 // writePinnedKeys sends one request of every kind in requestTemplates, with pinned keys, to all regions and routers except the

@@ -16,18 +16,17 @@ import (
 // trafficTap is a TCP proxy that scans the traffic between regions for markers (unique strings in the test data).
 type trafficTap struct {
 	markers    *markerRegistry
-	listeners  []net.Listener
+	stop       context.CancelFunc // closes all listeners and connections
 	goroutines sync.WaitGroup
 
 	mu           sync.Mutex
 	foundMarkers map[string]map[int]bool // marker numbers seen on each link
-	conns        map[net.Conn]bool
-	closed       bool
 }
 
 // startTap starts a proxy that scans traffic for marker strings, and routes all links between regions through it.
 func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) (*trafficTap, error) {
-	t := &trafficTap{markers: m, foundMarkers: map[string]map[int]bool{}, conns: map[net.Conn]bool{}}
+	t := &trafficTap{markers: m, foundMarkers: map[string]map[int]bool{}}
+	ctx, t.stop = context.WithCancel(ctx)
 	addresses := map[string]string{}
 	for _, l := range world.AllLinks() {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
@@ -35,8 +34,9 @@ func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) 
 			t.close()
 			return nil, fmt.Errorf("listen on a link: %w", err)
 		}
-		t.listeners, addresses[l.Name()], t.foundMarkers[l.Name()] = append(t.listeners, listener), listener.Addr().String(), map[int]bool{}
-		t.goroutines.Go(func() { t.accept(listener, l) })
+		context.AfterFunc(ctx, func() { listener.Close() })
+		addresses[l.Name()], t.foundMarkers[l.Name()] = listener.Addr().String(), map[int]bool{}
+		t.goroutines.Go(func() { t.accept(ctx, listener, l) })
 	}
 	err := links.Open(world).RedirectUpstreams(ctx, func(l topology.Link) string { return addresses[l.Name()] })
 	if err != nil {
@@ -46,7 +46,7 @@ func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) 
 	return t, nil
 }
 
-func (t *trafficTap) accept(listener net.Listener, l topology.Link) {
+func (t *trafficTap) accept(ctx context.Context, listener net.Listener, l topology.Link) {
 	for {
 		dialer, err := listener.Accept()
 		if err != nil {
@@ -57,45 +57,23 @@ func (t *trafficTap) accept(listener net.Listener, l topology.Link) {
 			dialer.Close()
 			continue
 		}
-		t.goroutines.Go(func() { t.proxy(l.Name(), dialer, target) })
+		t.goroutines.Go(func() { t.proxy(ctx, l.Name(), dialer, target) })
 	}
 }
 
-// proxy copies data in both directions between a and b until either connection closes.
-func (t *trafficTap) proxy(link string, a, b net.Conn) {
-	t.trackConns(true, a, b)
-	defer t.trackConns(false, a, b)
+// proxy copies data in both directions between a and b until either connection closes or ctx ends.
+func (t *trafficTap) proxy(ctx context.Context, link string, a, b net.Conn) {
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
 	parallel.ForEach([][2]net.Conn{{a, b}, {b, a}}, func(_ int, way [2]net.Conn) {
+		context.AfterFunc(ctx, func() { way[0].Close() })
 		_, _ = io.Copy(way[0], t.markers.ScanReader(way[1], func(text []byte) { t.scanForMarkers(link, text) })) // any error just ends the connection
-		a.Close()
-		b.Close()
+		disconnect()
 	})
 }
 
-// trackConns registers conns, so that they are closed when the proxy shuts down. If open is false, it unregisters them.
-func (t *trafficTap) trackConns(open bool, conns ...net.Conn) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for _, c := range conns {
-		if delete(t.conns, c); open {
-			t.conns[c] = true
-		}
-		if t.closed {
-			c.Close()
-		}
-	}
-}
-
 func (t *trafficTap) close() {
-	for _, listener := range t.listeners {
-		listener.Close()
-	}
-	t.mu.Lock()
-	t.closed = true
-	for c := range t.conns {
-		c.Close()
-	}
-	t.mu.Unlock()
+	t.stop()
 	t.goroutines.Wait()
 }
 

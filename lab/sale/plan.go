@@ -1,19 +1,16 @@
 package sale
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"sync"
 	"time"
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/gen/client"
-	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/report"
 )
 
@@ -150,13 +147,9 @@ func (r *saleResult) summarizePurchases(purchases []purchase) {
 // the metrics of all regions.
 func countCrossRegionWaits(w *experiment.World) (n uint64, err error) {
 	for name, c := range w.Regions {
-		var body bytes.Buffer
-		if _, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body); err != nil {
-			return 0, fmt.Errorf("ask %s: %w", name, err)
-		}
-		metrics, err := scrape.Read(&body)
+		metrics, err := meter.ScrapeMetrics(c)
 		if err != nil {
-			return 0, err
+			return 0, fmt.Errorf("ask %s: %w", name, err)
 		}
 		series := metrics["pangea_stock_wait_seconds"].GetMetric()
 		if len(series) == 0 {

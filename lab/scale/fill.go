@@ -1,7 +1,6 @@
 package scale
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 
@@ -9,8 +8,8 @@ import (
 
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/progress"
-	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
@@ -39,24 +38,6 @@ func populate(ctx context.Context, w *experiment.World, n int) error {
 
 // putRange writes the keys in the inclusive range [from, to] in batches.
 func putRange(ctx context.Context, region *client.Client, from, to int, afterBatch func()) error {
-	var lines, response bytes.Buffer
-	for ; from <= to; from += rowsPerBatch {
-		if ctx.Err() != nil {
-			return ctx.Err()
-		}
-		last := min(to, from+rowsPerBatch-1)
-		lines.Reset()
-		for key := from; key <= last; key++ {
-			fmt.Fprintf(&lines, `{"op":"profile.put","key":"%d","value":0}`+"\n", key)
-		}
-		response.Reset()
-		if _, err := region.Do(request.Batch(lines.Bytes()), &response); err != nil {
-			return err
-		}
-		if n := bytes.Count(response.Bytes(), []byte(`"status":200`)); n != last-from+1 {
-			return fmt.Errorf("%d of the rows %d to %d were written: %.200s", n, from, last, response.Bytes())
-		}
-		afterBatch()
-	}
-	return nil
+	put := func(i int) string { return fmt.Sprintf(`{"op":"profile.put","key":"%d","value":0}`, from+i) }
+	return load.SendBatches(ctx, region, to-from+1, rowsPerBatch, put, func(int) { afterBatch() })
 }

@@ -103,15 +103,8 @@ func measure(ctx context.Context, w *experiment.World, at sweepSetting) (*sweepP
 	if err := populate(ctx, w, at.preloadedRows); err != nil {
 		return p, fmt.Errorf("write %d rows: %w", at.preloadedRows, err)
 	}
-	try := func(rate float64) (*load.Trial, error) {
-		t, err := at.load.WithRate(rate, w.Duration("duration")).RunTrial(ctx, w)
-		if err == nil {
-			w.Logf("%s", t)
-		}
-		return t, err
-	}
 	for range w.Int("rounds") {
-		peak, err := try(at.load.Rate)
+		peak, err := at.load.WithRate(at.load.Rate, w.Duration("duration")).RunTrial(ctx, w)
 		if err != nil {
 			return p, err
 		}
@@ -119,7 +112,7 @@ func measure(ctx context.Context, w *experiment.World, at sweepSetting) (*sweepP
 		if at.load.Rate > 0 {
 			continue
 		}
-		steady, err := try(w.Float("steady"))
+		steady, err := at.load.WithRate(w.Float("steady"), w.Duration("duration")).RunTrial(ctx, w)
 		if err != nil {
 			return p, err
 		}

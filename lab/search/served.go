@@ -16,7 +16,7 @@ import (
 // SearchHTTPResponses sends a GET request for each path, and collects the marker strings in the responses.
 func (t MarkerPrefix) SearchHTTPResponses(c *client.Client, found MarkerSet, paths ...string) error {
 	for _, path := range paths {
-		body, err := getPage(c, path)
+		body, _, err := c.Fetch(path)
 		if err != nil {
 			return err
 		}
@@ -27,20 +27,6 @@ func (t MarkerPrefix) SearchHTTPResponses(c *client.Client, found MarkerSet, pat
 
 // errLogTrimmed indicates that the requested log entries have been trimmed.
 var errLogTrimmed = errors.New("gone (410)")
-
-func getPage(c *client.Client, path string) ([]byte, error) {
-	var body bytes.Buffer
-	response, err := c.Do(client.Request{Method: http.MethodGet, Path: path}, &body)
-	switch {
-	case err != nil:
-		return nil, err
-	case response.Status == http.StatusGone:
-		return nil, fmt.Errorf("GET %s is %w", path, errLogTrimmed)
-	case response.Status != http.StatusOK:
-		return nil, fmt.Errorf("GET %s returned %d: %.200s", path, response.Status, body.Bytes())
-	}
-	return body.Bytes(), nil
-}
 
 // SearchReplicationLogs looks for marker strings in all log entries that a region serves at /log, including those replicated from
 // other regions.
@@ -82,7 +68,10 @@ func (t MarkerPrefix) searchLogRange(c *client.Client, log crdt.Origin, from, la
 
 // searchLogPage searches one page of a log, and returns the number of entries in the page.
 func (t MarkerPrefix) searchLogPage(c *client.Client, log crdt.Origin, from uint64, found MarkerSet) (n uint64, err error) {
-	body, err := getPage(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
+	body, status, err := c.Fetch(fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
+	if status == http.StatusGone {
+		return 0, errLogTrimmed
+	}
 	if err != nil {
 		return 0, err
 	}

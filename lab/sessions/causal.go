@@ -142,10 +142,9 @@ func measureCausality(ctx context.Context, w *experiment.World) (f *CausalityRes
 func runPaced[T any](ctx context.Context, w *experiment.World, label string, n int, do func(int) T) []T {
 	bar := progress.Start(w.Out(), label, n)
 	defer bar.End()
-	all, begun := make([]T, n), 0
+	all := make([]T, n)
 	var doing sync.WaitGroup
-	gen.SendAtRate(ctx, time.Now(), w.Float("rate"), uint64(n), func(i uint64, _ time.Time) {
-		begun = int(i) + 1
+	begun := gen.SendAtRate(ctx, time.Now(), w.Float("rate"), uint64(n), func(i uint64, _ time.Time) {
 		doing.Go(func() {
 			all[i] = do(int(i))
 			bar.Step()

@@ -37,21 +37,16 @@ func ReadYourWritesExperiment() experiment.Experiment {
 		ShortRunFlags:        map[string]string{"writes": "200"},
 		SupportsRunningWorld: true,
 		EstimatedDuration:    time.Minute, EstimatedShortDuration: 35 * time.Second,
-		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				var counts []*ReadStats
-				for i, mode := range []ReadMode{SameRegion, OtherRegion, OtherRegionWithVersionVector} {
-					c := &ReadStats{Mode: mode}
-					c.measure(ctx, w, fmt.Sprintf("ryw-%d-%d", w.Seed(), i))
-					counts = append(counts, c)
-				}
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				return l.SaveRecord(buildReadYourWritesReport(counts))
-			})
-		},
+		Run: experiment.InOneWorld(measureReadModes),
 	}
+}
+
+func measureReadModes(ctx context.Context, w *experiment.World) (*report.Record, error) {
+	counts := []*ReadStats{{Mode: SameRegion}, {Mode: OtherRegion}, {Mode: OtherRegionWithVersionVector}}
+	for i, c := range counts {
+		c.measure(ctx, w, fmt.Sprintf("ryw-%d-%d", w.Seed(), i))
+	}
+	return buildReadYourWritesReport(counts), nil
 }
 
 // ReadMode selects the region from which a client reads, and whether the client sends a version vector.

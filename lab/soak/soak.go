@@ -12,6 +12,7 @@ import (
 
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/report"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), loads
@@ -49,16 +50,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	var found *load.Trial
-	var difference string
-	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) (err error) {
-		if found, err = asked.WithRate(l.Float("rate"), l.Duration("duration")).RunTrial(ctx, w); err == nil {
-			difference = w.StateDifference(ctx)
+	return l.MeasureAndSave(ctx, func(ctx context.Context, w *experiment.World) (*report.Record, error) {
+		trial, err := asked.WithRate(l.Float("rate"), l.Duration("duration")).RunTrial(ctx, w)
+		if err != nil {
+			return nil, err
 		}
-		return err
+		return buildRecord(trial, l.Float("memory")*1e6, w.StateDifference(ctx)), nil
 	})
-	if err != nil {
-		return err
-	}
-	return l.SaveRecord(buildRecord(found, l.Float("memory")*1e6, difference))
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"gonum.org/v1/gonum/floats"
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 )
@@ -65,13 +66,8 @@ func Fit(points []Point) Regression {
 
 // slopeStandardError returns the standard error of the regression slope.
 func slopeStandardError(xs, residuals []float64, degreesOfFreedom float64) float64 {
-	var squares, spread float64
-	mean := stat.Mean(xs, nil)
-	for i, x := range xs {
-		squares += residuals[i] * residuals[i]
-		spread += (x - mean) * (x - mean)
-	}
-	return math.Sqrt(squares / degreesOfFreedom / spread)
+	spread := stat.PopVariance(xs, nil) * float64(len(xs))
+	return math.Sqrt(floats.Dot(residuals, residuals) / degreesOfFreedom / spread)
 }
 
 func studentTQuantile(p, degreesOfFreedom float64) float64 {
@@ -81,13 +77,8 @@ func studentTQuantile(p, degreesOfFreedom float64) float64 {
 // effectiveSampleSize returns the equivalent number of independent samples, given the lag-1 autocorrelation of
 // residuals.
 func effectiveSampleSize(residuals []float64) float64 {
-	var product, squares float64
-	for i, r := range residuals {
-		squares += r * r
-		if i > 0 {
-			product += r * residuals[i-1]
-		}
-	}
+	squares := floats.Dot(residuals, residuals)
+	product := floats.Dot(residuals[1:], residuals[:len(residuals)-1])
 	n := float64(len(residuals))
 	if squares == 0 {
 		return n

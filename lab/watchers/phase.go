@@ -1,7 +1,6 @@
 package watchers
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -14,8 +13,10 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/internal/scrape"
+	"github.com/pangea-db/pangea/lab/meter"
 )
 
 // phaseResult holds the measurements of one period of writes, with or without watchers.
@@ -66,14 +67,11 @@ const maxConcurrentWrites = 256
 func (c *watcherPool) sendWrites(ctx context.Context, duration time.Duration) phaseResult {
 	var latencies latencySamples
 	var sending sync.WaitGroup
-	begun, places, sent := time.Now(), make(chan struct{}, maxConcurrentWrites), 0
-	for c.deliveryLatencies.summarizeAndReset(); ; sent++ {
-		due := begun.Add(time.Duration(float64(sent) / c.writesPerSecond * float64(time.Second)))
-		if due.Sub(begun) >= duration || chaos.Sleep(ctx, time.Until(due)) != nil {
-			break
-		}
+	places := make(chan struct{}, maxConcurrentWrites)
+	c.deliveryLatencies.summarizeAndReset()
+	sent := gen.SendAtRate(ctx, time.Now(), c.writesPerSecond, uint64(c.writesPerSecond*duration.Seconds()), func(i uint64, due time.Time) {
 		places <- struct{}{}
-		w := &c.watchers[sent%len(c.watchers)]
+		w := &c.watchers[int(i)%len(c.watchers)]
 		sending.Go(func() {
 			defer func() { <-places }()
 			key := w.beginWrite(due)
@@ -82,7 +80,7 @@ func (c *watcherPool) sendWrites(ctx context.Context, duration time.Duration) ph
 				w.markAcknowledged(key)
 			}
 		})
-	}
+	})
 	sending.Wait()
 	var t phaseResult
 	t.WriteLatency, t.Writes = latencies.summarizeAndReset()
@@ -121,11 +119,10 @@ func (u regionUsage) coresUsedSince(before regionUsage) float64 {
 }
 
 func (t *experimentRun) readUsage() (regionUsage, error) {
-	var page bytes.Buffer
-	if _, err := t.Regions[t.region].Do(request.Request{Method: http.MethodGet, Path: "/metrics"}, &page); err != nil {
+	m, err := meter.ScrapeMetrics(t.Regions[t.region])
+	if err != nil {
 		return regionUsage{}, fmt.Errorf("read the metrics of %s: %w", t.region, err)
 	}
-	m, err := scrape.Read(&page)
 	gauge := func(name string) (value float64) {
 		for _, metric := range m[name].GetMetric() {
 			value += metric.GetGauge().GetValue()
@@ -135,5 +132,5 @@ func (t *experimentRun) readUsage() (regionUsage, error) {
 	return regionUsage{
 		at: time.Now(), cpu: m.Sum("process_cpu_seconds_total", nil), memory: gauge("process_resident_memory_bytes"), watchers: gauge("pangea_feed_watchers"),
 		slowReaderDisconnects: m.Sum("pangea_feed_ended_total", func(m *dto.Metric) bool { return scrape.Label(m, "reason") == "slow" }),
-	}, err
+	}, nil
 }

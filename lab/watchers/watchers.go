@@ -10,6 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/report"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and sends -rate writes
@@ -38,15 +39,7 @@ func Experiment() experiment.Experiment {
 		},
 		ShortRunFlags:     map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
 		EstimatedDuration: 4 * time.Minute, EstimatedShortDuration: time.Minute,
-		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				t := newExperimentRun(w)
-				if err := t.run(ctx); err != nil {
-					return err
-				}
-				return l.SaveRecord(t.buildRecord())
-			})
-		},
+		Run: experiment.InOneWorld(measure),
 	}
 }
 
@@ -72,23 +65,23 @@ type experimentRun struct {
 	pool   *watcherPool
 }
 
-func newExperimentRun(w *experiment.World) *experimentRun {
+func measure(ctx context.Context, w *experiment.World) (*report.Record, error) {
 	region := w.Topology.RegionNames()[0]
-	return &experimentRun{World: w, region: region, pool: newWatcherPool(w, region)}
-}
-
-func (t *experimentRun) run(ctx context.Context) error {
+	t := &experimentRun{World: w, region: region, pool: newWatcherPool(w, region)}
 	defer t.pool.disconnect()
 	t.Logf("warming up")
 	t.pool.sendWrites(ctx, 5*time.Second)
 	for round := range t.Int("rounds") {
 		t.Logf("round %d of %d", round+1, t.Int("rounds"))
 		if err := t.runRound(ctx, round == t.Int("rounds")-1); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	t.Logf("a reader stalls")
-	return t.testSlowReader(ctx)
+	if err := t.testSlowReader(ctx); err != nil {
+		return nil, err
+	}
+	return t.buildRecord(), nil
 }
 
 // runRound runs one phase without watchers and one with them. The last round also measures idle CPU use and resumption.
