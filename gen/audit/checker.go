@@ -190,3 +190,21 @@ func (j *checker) checkReads() {
 func (j *checker) checkRead(o *operation, vector crdt.Vector) *mismatch {
 	return j.writeIndex.checkResponse(o.recordID(), &o.responseBody, observation{vector: vector, writesSentBefore: o.EndNanos, readStart: o.StartNanos, readEnd: o.EndNanos})
 }
+
+// StaleReads returns the reads that miss a write covered by the required version vector. It checks only the reads that
+// pass the filter wanted.
+func StaleReads(h *history.History, required crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
+	ops, err := parseHistory(h)
+	if err != nil {
+		return nil, err
+	}
+	j := &checker{writeIndex: newWriteIndex(ops, DefaultMaxClockSkew)}
+	for _, o := range ops {
+		if o.isRead() && o.succeeded() && o.Class != workload.Handle && wanted(o.Record) {
+			if f := j.checkRead(o, required); f != nil && !f.showsUnsentWrite {
+				stale = append(stale, o.Record)
+			}
+		}
+	}
+	return stale, nil
+}

@@ -11,8 +11,10 @@
 package experiment
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -72,4 +74,24 @@ func (x Experiment) run(ctx context.Context, c *cli.Command, s *stack.Stack) err
 		return errors.New("interrupted: nothing is recorded of what was under way, and its stack is deleted")
 	}
 	return err
+}
+
+// AtLeast returns a flag validator that rejects values below minimum.
+func AtLeast[T cmp.Ordered](minimum T) func(T) error {
+	return func(value T) error {
+		if !(value >= minimum) { // the negated comparison also rejects NaN
+			return fmt.Errorf("want at least %v", minimum)
+		}
+		return nil
+	}
+}
+
+// Between returns a flag validator that accepts the values from low to high, inclusive.
+func Between(low, high int) func(int) error {
+	return func(value int) error {
+		if value < low || value > high {
+			return fmt.Errorf("want %d to %d", low, high)
+		}
+		return nil
+	}
 }
