@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -144,6 +145,11 @@ func measureIndexBuild(t *testing.T, p *regionProcess, records int, turn time.Du
 	}
 	after.openLoop(put, func() { time.Sleep(10 * turn) })
 
+	var worst []int64
+	for window := range slices.Chunk(during.took, 5000) {
+		worst = append(worst, slices.Sorted(slices.Values(window))[len(window)*99/100].Milliseconds())
+	}
+	t.Logf("p99 of each five seconds of the build, in ms: %v", worst)
 	before.report(t, "1,000 writes/s before the build")
 	during.report(t, "1,000 writes/s during the build")
 	after.report(t, "1,000 writes/s after the build")

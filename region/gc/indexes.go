@@ -12,6 +12,8 @@ import (
 
 const (
 	rowsPerCountStep = 2000
+	// minRowsPerBuildStep is below minRowsPerTx, because each new entry goes to a different page of the B-tree.
+	minRowsPerBuildStep = 100
 	// maxBytesPerBuildStep bounds the values that the writer reads and parses in one step of a build.
 	maxBytesPerBuildStep = 256 << 10
 )
@@ -25,7 +27,9 @@ type IndexStore interface {
 // IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns. They
 // are meant for one call of Run, and query nothing while there is nothing to do.
 func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) []Job {
-	newJob := func() *indexJob { return &indexJob{txRunner: c.newTxRunner(), db: db, wanted: wanted} }
+	newJob := func() *indexJob {
+		return &indexJob{txRunner: txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerBuildStep}, db: db, wanted: wanted}
+	}
 	return []Job{
 		{Name: "index_builds", Interval: time.Second, Step: newJob().build},
 		{Name: "obsolete_indexes", Interval: time.Second, Step: newJob().drop},

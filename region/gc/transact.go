@@ -28,10 +28,13 @@ type writerTimeBudget struct {
 type txRunner struct {
 	*Collector
 	rowLimit      int           // how many rows the next transaction may change
+	minRowLimit   int           // the lowest value of rowLimit
 	throttledTime time.Duration // the time that the current step has spent in transactions, including the waits that throttle them
 }
 
-func (c *Collector) newTxRunner() txRunner { return txRunner{Collector: c, rowLimit: minRowsPerTx} }
+func (c *Collector) newTxRunner() txRunner {
+	return txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerTx}
+}
 
 // transact loads rows, calls change, and commits, in one throttled transaction. change returns the highest timestamp of
 // the tombstones that it dropped, and the approximate number of changed rows.
@@ -56,7 +59,7 @@ func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*
 	w.throttledTime += time.Since(begun)
 	switch {
 	case took > targetTxDuration:
-		w.rowLimit = max(w.rowLimit*3/4, minRowsPerTx)
+		w.rowLimit = max(w.rowLimit*3/4, w.minRowLimit)
 	case took < targetTxDuration*3/4 && changes >= w.rowLimit/2:
 		w.rowLimit = min(w.rowLimit*5/4, maxRowsPerTx)
 	}

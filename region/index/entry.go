@@ -1,6 +1,7 @@
 package index
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"strconv"
@@ -42,7 +43,7 @@ func (d Definition) ProfileEntry(key, value string) Entry {
 		return Entry{}
 	}
 	var values [MaxFields]string
-	in := jsontext.NewDecoder(strings.NewReader(value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	in := jsontext.NewDecoder(bytes.NewBufferString(value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
 	for _, err := in.ReadToken(); err == nil && in.PeekKind() == '"'; {
 		token, _ := in.ReadToken() // After an error, ReadValue fails too.
 		name, member := token.String(), jsontext.Value(nil)

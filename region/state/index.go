@@ -79,12 +79,11 @@ func (r *Rows) ForEachIndexChange(ix index.Stored, replace func(removed, added i
 func (r *Rows) forEachEntry(d index.Definition, visit func(before, after index.Entry)) {
 	switch d.Class {
 	case region.Profile:
-		visitEntries(r.Profile, visit, func(key string, value crdt.Register) (e index.Entry) {
+		for key, cell := range r.Profile {
 			if d.Covers(key) {
-				e = d.ProfileEntry(key, value.Value)
+				visit(profileEntries(d, key, cell))
 			}
-			return e
-		})
+		}
 	case region.Counter:
 		visitEntries(r.Counter, visit, func(key string, shares crdt.Shares) (e index.Entry) {
 			if d.Covers(key) && shares.Exists() {
@@ -110,6 +109,14 @@ func visitEntries[K comparable, R any](cells map[K]*RowChange[R], visit func(bef
 	for key, cell := range cells {
 		visit(entryOf(key, cell.Old), entryOf(key, cell.New))
 	}
+}
+
+// profileEntries parses an unchanged value, as in a step of a build, only once.
+func profileEntries(d index.Definition, key string, cell *RowChange[crdt.Register]) (before, after index.Entry) {
+	if after = d.ProfileEntry(key, cell.New.Value); cell.Old.Value == cell.New.Value {
+		return after, after
+	}
+	return d.ProfileEntry(key, cell.Old.Value), after
 }
 
 func (r *Rows) prefsEntries(d index.Definition, key string) (before, after index.Entry) {
