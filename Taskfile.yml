@@ -333,6 +333,12 @@ tasks:
       - go run ./local/postgres/ensure
       - go test -tags indexes -count 1 -timeout 30m -v -run IndexSpeed ./node {{.CLI_ARGS}}
 
+  test:migrate:
+    desc: Run the commands of docs/migrate.md, kill imports, and import 200,000 users (or PANGEA_MIGRATE_USERS); on an idle machine with psql
+    cmds:
+      - go run ./local/postgres/ensure
+      - go test -tags migrate -count 1 -timeout 30m -v ./local/records/migratetest {{.CLI_ARGS}}
+
   test:overload:
     desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
     deps: [build]
