@@ -12,7 +12,8 @@ import (
 var (
 	// documentStart matches the beginning of an array of objects, or of an object that continues on a second line.
 	documentStart = regexp.MustCompile(`^\s*(\[\s*[{\]]|\{([^\r\n]*[,{\[])?[ \t]*[\r\n]\s*")`)
-	linesStart    = regexp.MustCompile(`^\s*(\{|$)`)
+	// linesStart matches empty text, or an object after any comments or code fences, which then become bad rows.
+	linesStart = regexp.MustCompile(`^\s*($|((#|//|\x60{3}).*\n\s*)*\{)`)
 )
 
 func (s *source) nextJSONLine() (Row, error) {

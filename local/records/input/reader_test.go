@@ -104,6 +104,7 @@ func forms() map[string]struct{ text, want string } {
 		"empty":             {"", ""},
 		"only a header":     {"id,a", ""},
 		"JSON lines":        {"{\"a\":\n\n[1]\r\n{\"a\":12345678901234567890}", `1!*not valid JSON* 3!*object 4:{"a":12345678901234567890}`},
+		"commented JSON":    {"# users\n{}", "1!*not valid JSON* 2:{}"},
 		"JSON array":        {`[{"a":"\"}"},{a},{"b":[{}]}]`, `1:{"a":"\"}"} 1!* 1:{"b":[{}]}`},
 		"pretty-printed":    {"{\n \"a\": 1\n}\n{\n}\n", "1:{\n \"a\": 1\n} 4:{\n}"},
 		"truncated array":   {"[{},\n{}", "1:{} 2:{} !line 2*truncated*"},
