@@ -33,7 +33,7 @@ func parseExpiry(name, value string) (expiry, error) {
 	if after, ok := parseDuration(value); ok {
 		return expiry{after: after}, nil
 	}
-	t, ok := parseTime(value)
+	t, ok := ParseTime(value)
 	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {
 		return expiry{}, problemMalformed.withDetail("Send %s as a positive duration such as 90s, 30m, 12h or 7d (at most %dd), "+
 			"as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, maxExpiryDays, value)
@@ -61,9 +61,9 @@ func parseDuration(value string) (time.Duration, bool) {
 	return d, daysErr == nil && err == nil && total <= maxExpiryDays && d > 0
 }
 
-// parseTime reads a time as common languages, databases and tools print it. It refuses what is ambiguous: no zone, only an
+// ParseTime reads a time as common languages, databases and tools print it. It refuses what is ambiguous: no zone, only an
 // abbreviation such as CST, or a year of two digits.
-func parseTime(value string) (time.Time, bool) {
+func ParseTime(value string) (time.Time, bool) {
 	value = strings.ToUpper(value)
 	if t, err := time.Parse(time.RFC3339, value); err == nil || len(value) > maxNameBytes {
 		return t, err == nil

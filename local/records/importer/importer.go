@@ -1,0 +1,161 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/internal/poll"
+)
+
+const (
+	maxChunkRows  = 1000 // the limit of one read
+	maxChunkBytes = 1 << 20
+	// maxRunningChunks lets the round trips of handles overlap, and leaves most of a region's 16 batch slots to others.
+	maxRunningChunks = 6
+	retryPause       = 500 * time.Millisecond
+)
+
+// importer runs one import.
+type importer struct {
+	session               *client.Session
+	mapping               *mapping
+	keys                  *keyIndex
+	report                *report
+	check, merge, restock bool
+	retryFor              time.Duration // how long a chunk is retried after its first failure
+}
+
+// chunk is a group of consecutive rows that are imported together.
+type chunk struct {
+	records []*record
+	bytes   int
+	task    errgroup.Group
+}
+
+// run imports all rows. If the input breaks off, it finishes the rows before that point.
+func (im *importer) run(ctx context.Context) (inputErr error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var running []*chunk
+	for bytes := 0; inputErr == nil || len(running) > 0; running = slices.Delete(running, 0, 1) {
+		for inputErr == nil && len(running) < maxRunningChunks && bytes < maxRunningChunks*maxChunkBytes {
+			c := &chunk{}
+			inputErr = im.fillChunk(c)
+			c.task.Go(func() error { return im.importChunk(ctx, c) })
+			running, bytes = append(running, c), bytes+c.bytes
+		}
+		if err := cmp.Or(running[0].task.Wait(), ctx.Err()); err != nil {
+			return err
+		}
+		if err := im.report.add(running[0].records); err != nil {
+			return err
+		}
+		bytes -= running[0].bytes
+		read, total := im.mapping.reader.Progress()
+		im.report.progress.Update(im.report.rows, read, total)
+	}
+	if inputErr == io.EOF {
+		return nil
+	}
+	return inputErr
+}
+
+// fillChunk reads rows until c is full. It returns io.EOF at the end of the input.
+func (im *importer) fillChunk(c *chunk) error {
+	for len(c.records) < maxChunkRows && c.bytes < maxChunkBytes {
+		row, err := im.mapping.reader.Next()
+		if err != nil {
+			return err
+		}
+		r := &record{line: row.Line, row: row.Raw}
+		if r.err = im.mapping.fill(r, row); r.err == nil {
+			r.err = im.keys.checkUnique(r)
+		}
+		if im.keys.err != nil {
+			return fmt.Errorf("%w: set TMPDIR to a directory with free space", im.keys.err)
+		}
+		// Each field or tag takes memory beyond its text.
+		c.records, c.bytes = append(c.records, r), c.bytes+len(row.Raw)+32*(len(r.fields)+len(r.tags))
+	}
+	return nil
+}
+
+// importChunk imports the valid rows of c. Each attempt begins with a read, and so repeats only what is missing.
+func (im *importer) importChunk(ctx context.Context, c *chunk) error {
+	valid := slices.DeleteFunc(slices.Clone(c.records), func(r *record) bool { return r.err != nil })
+	return im.retry(ctx, func() error { return im.attempt(ctx, valid) })
+}
+
+// waitForSecondRegion waits until a peer has stored all writes of the region, including those of an earlier run. It
+// asks for that with a write that changes nothing.
+func (im *importer) waitForSecondRegion(ctx context.Context) error {
+	err := im.retry(ctx, func() error { return im.session.RemoveTag(ctx, "pangea-import", rand.Text(), client.With(client.Peer)) })
+	if err != nil {
+		return fmt.Errorf("no second region has confirmed the import: %w", err)
+	}
+	return nil
+}
+
+func (im *importer) retry(ctx context.Context, attempt func() error) error {
+	err := attempt()
+	for end := time.Now().Add(im.retryFor); isTemporary(err) && time.Now().Before(end) && poll.Sleep(ctx, retryPause); {
+		err = attempt()
+	}
+	if err != nil {
+		return fmt.Errorf("%w (when that is resolved, run the same command again to continue)", err)
+	}
+	return nil
+}
+
+func (im *importer) attempt(ctx context.Context, records []*record) error {
+	stored, err := im.read(ctx, records)
+	w := writer{importer: im, err: err}
+	for _, r := range records {
+		if r.err = nil; w.err != nil {
+			break
+		}
+		if err := stored.items[r.Ref].Err; err != nil && !errors.Is(err, client.ErrNotFound) {
+			w.setResult(r, err)
+			continue
+		}
+		if r.hasExpired() {
+			r.err = expiredResult(r, stored.items[r.Ref])
+			continue
+		}
+		c := im.compare(r, stored)
+		if r.difference = cmp.Or(r.difference, c.content, c.expiry); !im.check {
+			w.write(ctx, r, c)
+		}
+	}
+	w.flush(ctx)
+	// The next read may miss an edit whose outcome is unknown, and a repeated edit would double its text. So the cause is
+	// not wrapped, which makes the error final.
+	if errors.Is(w.err, client.ErrUnknown) && slices.ContainsFunc(records, func(r *record) bool { return r.Class == client.ClassText && r.difference != "" }) {
+		return fmt.Errorf("%v; wait until the region is back", w.err)
+	}
+	return w.err
+}
+
+// isTemporary reports whether another attempt may succeed.
+func isTemporary(err error) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+	return ok && p.Status >= http.StatusInternalServerError || errors.Is(err, context.DeadlineExceeded) ||
+		errors.Is(err, client.ErrUnknown) || errors.Is(err, client.ErrOutdated) || errors.Is(err, client.ErrGone)
+}
+
+// concernsOnlyRow reports whether err refuses one row. Any other error would recur for the following rows.
+func concernsOnlyRow(err error) bool {
+	p, ok := errors.AsType[*client.Problem](err)
+	return ok && (p.Name() == "reserved" ||
+		!isTemporary(err) && !p.Foreign() && p.Status != http.StatusUnauthorized && p.Status != http.StatusForbidden)
+}
