@@ -17,19 +17,23 @@ import (
 	"github.com/pangea-db/pangea/lab/bench"
 	"github.com/pangea-db/pangea/lab/nemesis"
 	"github.com/pangea-db/pangea/local"
+	"github.com/pangea-db/pangea/local/records"
+	"github.com/pangea-db/pangea/local/records/importer"
 )
 
 const description = `In an empty folder:
   pangea demo                        start three regions, and take a tour in the browser
   pangea up                          start three regions, their routers and databases
   curl -X POST localhost:8081/counter/a/incr
+  pangea get counter a               read a record
   pangea chaos partition us eu       cut the network between two regions
   pangea chaos heal
   pangea verify                      check that all regions have the same data
   pangea clean                       stop it all, and delete it
 
 topology.yaml describes the world; up writes it if it is missing. If it names other machines,
-status, verify, drain, erase, stock, cert and world show act on the world deployed there.`
+status, verify, drain, erase, stock, cert, world show and the commands for records
+act on the world deployed there.`
 
 // commandForExecutableName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
 // these names in .pangea/bin, and starts the stack's processes through them.
@@ -62,9 +66,10 @@ func rootCommand() *cli.Command {
 		Commands: slices.Concat(
 			withHelpCategory("1. Try a world on this machine", append(local.LocalStackCommands(),
 				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
-			withHelpCategory("2. Operate a world, local or deployed", local.OperatorCommands()...),
-			withHelpCategory("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
-			withHelpCategory("4. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
+			withHelpCategory("2. Read and write records", append(records.Commands(), importer.Command())...),
+			withHelpCategory("3. Operate a world, local or deployed", local.OperatorCommands()...),
+			withHelpCategory("4. Serve as one process of a world", region.New(), router.New(), witness.New()),
+			withHelpCategory("5. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
 				commandGroup("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
 		),
 	})

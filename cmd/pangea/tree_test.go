@@ -88,6 +88,7 @@ func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 	}
 	want := strings.Fields(`
 		Try     up demo down clean boards postgres compose
+		Read    get put delete list watch conflicts export import
 		Operate status logs psql verify world cert drain erase stock
 		Serve   region router witness
 		Test    gen chaos nemesis bench exp toxiproxy-server`)

@@ -18,6 +18,12 @@ import (
 // Main runs a command with the arguments of this process, and ends the process.
 func Main(command *cli.Command) { os.Exit(Run(command, os.Args, os.Stdout, os.Stderr)) }
 
+// ExitStatus is an error that ends a command with this status and without a message.
+type ExitStatus int
+
+func (s ExitStatus) Error() string { return fmt.Sprintf("exit status %d", int(s)) }
+func (s ExitStatus) Code() int     { return int(s) }
+
 // Run runs command and returns the exit code: 0 for success, the result of the error's Code method if it has one (such
 // as 2 for invalid usage), and otherwise 1.
 func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
@@ -31,7 +37,7 @@ func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 		args = append(slices.Delete(slices.Clone(args), 1, 2), "-help")
 	}
 	err := command.Run(ctx, args)
-	if err != nil {
+	if _, silent := errors.AsType[ExitStatus](err); err != nil && !silent {
 		fmt.Fprintf(command.ErrWriter, "%s: %v\n", command.Name, err)
 	}
 	if log, ok := command.ErrWriter.(*nonBlockingLogWriter); ok {
