@@ -44,9 +44,22 @@ func (b *Batch) Next(opts ...Option) *Batch {
 }
 
 func (b *Batch) encodeValue(value any) json.RawMessage {
-	text, err := json.Marshal(value)
+	text, err := marshal(value)
 	b.recordError(err)
 	return text
+}
+
+// encodeLine writes value as a line of JSON. It does not escape <, > and &, because regions store values byte for byte.
+func encodeLine(to *bytes.Buffer, value any) error {
+	encoder := json.NewEncoder(to)
+	encoder.SetEscapeHTML(false)
+	return encoder.Encode(value)
+}
+
+func marshal(value any) ([]byte, error) {
+	var text bytes.Buffer
+	err := encodeLine(&text, value)
+	return bytes.TrimSpace(text.Bytes()), err
 }
 
 // recordError stores err in b.err unless an earlier error is stored.
@@ -64,7 +77,7 @@ func (b *Batch) appendLine(l batchLine) {
 	}
 	b.conditional = b.conditional || o.ifMatch != "" || o.ifNoneMatch != ""
 	required := o.requiredFormat()
-	if strings.HasSuffix(l.Op, expireOpSuffix) {
+	if strings.HasSuffix(l.Op, expireOpSuffix) || strings.HasSuffix(l.Op, ".set") {
 		required = format.Conditional
 	} else if strings.HasSuffix(l.Op, deleteOpSuffix) {
 		required = max(required, format.Deletion)
@@ -74,7 +87,7 @@ func (b *Batch) appendLine(l batchLine) {
 		b.keys[len(b.keys)-1] = ""
 	}
 	b.nextWriteOptions = options{}
-	_ = json.NewEncoder(&b.encodedWrites).Encode(l) // encodeValue has already recorded any encoding error
+	_ = encodeLine(&b.encodedWrites, l) // encodeValue has already recorded any encoding error
 }
 
 // Result is the result of one write of a batch.

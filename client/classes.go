@@ -33,7 +33,7 @@ func (s *Session) Profile(ctx context.Context, key string, into any) error {
 
 // PutProfile replaces a profile. Of two concurrent writes, the last writer wins.
 func (s *Session) PutProfile(ctx context.Context, key string, value any, opts ...Option) error {
-	body, err := json.Marshal(value)
+	body, err := marshal(value)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func (s *Session) Prefs(ctx context.Context, key string, into any) error {
 
 // PatchPrefs sets the given fields, and removes those whose value is nil or null. Other fields are unchanged.
 func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, opts ...Option) error {
-	body, err := json.Marshal(fields)
+	body, err := marshal(fields)
 	if err = cmp.Or(err, checkFieldNamesUTF8(fields)); err != nil {
 		return err
 	}
@@ -171,6 +171,12 @@ func (b *Batch) Splice(key string, e Edit) {
 	b.appendLine(l)
 }
 
+// SetCounter adds a write that gives a counter a value, and creates it if necessary. It needs the role operator and,
+// unless the key is pinned, every region. It is safe to repeat in any region. Atomic refuses it.
+func (b *Batch) SetCounter(key string, value int64) {
+	b.appendLine(batchLine{Op: "counter.set", Key: key, Value: b.encodeValue(value)})
+}
+
 // batchLine is the JSON form of one write in a batch.
 type batchLine struct {
 	Op    string          `json:"op"`
@@ -185,6 +191,7 @@ type batchLine struct {
 	Seen   string `json:"seen,omitempty"`
 
 	Claimant string `json:"claimant,omitempty"`
+	Restock  bool   `json:"restock,omitempty"`
 
 	Expires     string `json:"expires,omitempty"`
 	IfMatch     string `json:"if_match,omitempty"`

@@ -18,6 +18,8 @@ const (
 	ErrTaken = request.Reason("taken")
 	// ErrSoldOut means that a stock has fewer units left than were requested. Problem.Left is the number that is left.
 	ErrSoldOut = request.SoldOut
+	// ErrHasSales means that SetStock did not raise a stock, because some of its units were sold.
+	ErrHasSales = request.Reason("has-sales")
 	// ErrEscrowUnavailable means that a stock has enough units left, but the reachable regions cannot sell them. The
 	// missing units are allocated to the region Problem.Region, or are frozen until an operator releases them
 	// (Problem.Frozen). In the HTTP API this error is called "rights-away".

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/pangea-db/pangea/internal/format"
@@ -61,7 +62,11 @@ func omittedPrefixesError(homes map[string]string) error {
 	if len(homes) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, homes)
+	var pins []string
+	for _, prefix := range slices.Sorted(maps.Keys(homes)) {
+		pins = append(pins, fmt.Sprintf("%q in %s", prefix, homes[prefix]))
+	}
+	return fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %s", ErrPinned, strings.Join(pins, ", "))
 }
 
 // fetchPage reads one page of a listing from the given region. If region is "", it chooses one that stores the keys.

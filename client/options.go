@@ -71,7 +71,7 @@ func headerSafeETag(etag string) string { return url.QueryEscape(request.BareETa
 type Outcome struct {
 	ETag    string          // the entity tag of a profile or prefs after the write, or its current one after ErrChanged
 	Value   json.RawMessage // the current value, after ErrChanged
-	Changed *bool           // whether AddTag or RemoveTag has changed the set; nil if the region did not say
+	Changed *bool           // whether AddTag, RemoveTag, SetCounter or SetStock has changed the record; nil if the region did not say
 }
 
 // Report stores the outcome of the write in *into. For a write of a batch, pass it to Batch.Next. An atomic batch

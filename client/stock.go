@@ -50,6 +50,12 @@ func (b *Batch) AddStock(key string, units int64) { b.appendStockWrite("stock.ad
 // fails with ErrEscrowUnavailable, Session.Do does not retry it in another region.
 func (b *Batch) TakeStock(key string, units int64) { b.appendStockWrite("stock.take", key, units) }
 
+// SetStock is like SetCounter for the units that are left of a stock. Unless restock is true, raising a stock that has
+// sales fails with ErrHasSales.
+func (b *Batch) SetStock(key string, units int64, restock bool) {
+	b.appendLine(batchLine{Op: "stock.set", Key: key, Value: b.encodeValue(units), Restock: restock})
+}
+
 func (b *Batch) appendStockWrite(op, key string, units int64) {
 	if b.nextWriteOptions.requiredFormat() != 0 {
 		b.recordError(errors.New("expiries, conditions and Report are not for stock"))

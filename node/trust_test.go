@@ -58,6 +58,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 	t.Run("peers", w.keepsPeersToTheirRoutes) // while eu is certain to own its handles
 	t.Run("strangers", w.refusesStrangers)
 	t.Run("roles", w.keepsToRoles)
+	t.Run("sets", w.keepsSetsToOperators)
 	t.Run("changed files", w.followsFiles)
 	t.Run("snapshot", w.seeds)
 }

@@ -91,6 +91,8 @@ const (
 	ReleaseFrozenStock                 // puts Write.Amount units from abandoned escrow accounts back on sale, and writes off the rest
 	RemoveOrphanedExpiry               // removes the leftover expiry of a record that was deleted or emptied
 	SetExpiry                          // changes only the expiry of the record Key of RecordClass; fails with ErrNotFound if it is absent
+	SetCounter                         // adds what the counter Key lacks to have the value Amount
+	SetStock                           // adds or writes off units, so that Amount are left of the stock Key
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.
@@ -98,7 +100,7 @@ func (op Op) Class() Class {
 	switch op {
 	case PutProfile:
 		return Profile
-	case IncrCounter:
+	case IncrCounter, SetCounter:
 		return Counter
 	case AddTag, RemoveTag:
 		return Tags
@@ -106,7 +108,7 @@ func (op Op) Class() Class {
 		return Prefs
 	case SpliceText:
 		return Text
-	case AddStock, TakeStock, TransferStock, ReleaseFrozenStock:
+	case AddStock, SetStock, TakeStock, TransferStock, ReleaseFrozenStock:
 		return Stock
 	case StartErasure, FinishErasureStage, BeginErasureStage:
 		return Erasures
@@ -119,3 +121,6 @@ func (op Op) Class() Class {
 
 // Deletes reports whether op deletes a record.
 func (op Op) Deletes() bool { return op == DeleteRecord || op == ExpireRecord }
+
+// SetsValue reports whether op sets a counter or a stock, by a difference that the writer computes.
+func (op Op) SetsValue() bool { return op == SetCounter || op == SetStock }

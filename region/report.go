@@ -30,6 +30,7 @@ type Report struct {
 	MayLackDeletions    bool                  `json:"unmet,omitempty"`     // the sender may have been restored from a backup, and may lack deletions whose tombstones its peers have purged
 	ApplyStalled        bool                  `json:"stalled,omitempty"`   // the sender's latest attempt to merge remote entries failed
 	AwaitsEntries       bool                  `json:"awaits,omitempty"`    // a client of the sender has recently waited for a version vector, so peers should ship without delay
+	SettingValues       bool                  `json:"setting,omitempty"`   // the sender may be about to set a counter or a stock, so no other region may
 	EscrowEpoch         uint32                `json:"till,omitempty"`      // identifies the sender's current escrow account for selling stock; older builds send 0
 	FreshnessRound      uint64                `json:"round"`               // incremented whenever the sender asks its peers for fresh reports, to check that it has caught up (I13)
 	Format              format.Version        `json:"format,omitempty"`    // the newest entry format that the sender reads; older builds send 0, meaning format.Initial

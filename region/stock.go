@@ -139,3 +139,6 @@ func (s *ShortageError) Error() string {
 // ErrTooFewFrozenUnits rejects a request to put more units back on sale than the abandoned (frozen) escrow accounts
 // hold.
 var ErrTooFewFrozenUnits = errors.New("fewer units are frozen")
+
+// ErrStockHasSales rejects a SetStock that would raise a stock that has sales, without StockArgs.Restock.
+var ErrStockHasSales = errors.New("the stock has sales")

@@ -23,7 +23,7 @@ type Write struct {
 	Key         string
 	Member      string // the tag to add or remove
 	Value       string
-	Amount      int64 // the amount by which a counter or a stock changes
+	Amount      int64 // the amount by which a counter or a stock changes, or its new value
 	Fields      []Field
 	BatchWrites []Write // the writes of an atomic batch, which commit together or not at all
 	// BaseVersion is the version on which the caller has based the write. For a text edit, nil means the current version.
@@ -83,11 +83,12 @@ type HandleArgs struct {
 	Reservation Position
 }
 
-// StockArgs are the arguments of a transfer of stock from this region's escrow account to another region's.
+// StockArgs are the arguments of a transfer of stock from this region's escrow account to another region's, or of SetStock.
 type StockArgs struct {
 	Recipient            crdt.Origin // the escrow account that receives the units
 	UnitsAlreadyReceived int64       // the number of units that Recipient has received from this account so far
 	MaxTransfer          int64       // the maximum number of units that Recipient needs; 0 means no limit
+	Restock              bool        // SetStock may raise a stock that has sales
 }
 
 // Class returns the data class that w changes.
@@ -146,7 +147,7 @@ const (
 // Result is the outcome of a write, with the value and log position to report to the client.
 type Result struct {
 	Outcome Outcome
-	Changed bool   // true if the write added a tag that was absent, or removed one that was present
+	Changed bool   // true if the write added a tag that was absent, removed one that was present, or set a new value
 	ETag    ETag   // the tag of a profile or prefs record after the write; zero if it is absent or exceeds MaxETagFields
 	Value   string // a counter's new value, a StockLevel, or the holder of a handle (unique name); for a batch, see BatchResults
 	Expires Expiry // the record's expiry; "" if it has none
@@ -158,25 +159,23 @@ type Result struct {
 	Replayed bool // true if this is the stored result of an earlier request with the same idempotency key
 }
 
-// PackValue returns the one of ETag, Changed and Value that is set, as a string for a stored result or for the result of a
+// PackValue returns the ETag, or else Changed and Value, as a string for a stored result or for the result of a
 // batch. Older builds ignore that string for the classes that have an ETag or Changed.
 func (r *Result) PackValue() string {
 	switch {
 	case r.ETag != 0:
 		return "etag:" + r.ETag.String()
 	case r.Changed:
-		return "changed"
+		return "changed" + r.Value
 	}
 	return r.Value
 }
 
 // UnpackValue is the inverse of PackValue. It must not be given the claimant of a handle, which can be any string.
 func (r *Result) UnpackValue(packed string) {
-	r.Value, r.Changed = "", packed == "changed"
+	r.Value, r.Changed = strings.CutPrefix(packed, "changed")
 	if tag, ok := strings.CutPrefix(packed, "etag:"); ok {
-		r.ETag = ParseETag(tag)
-	} else if !r.Changed {
-		r.Value = packed
+		r.Value, r.ETag = "", ParseETag(tag)
 	}
 }
 

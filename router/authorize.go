@@ -1,6 +1,8 @@
 package router
 
 import (
+	"bytes"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -29,7 +31,7 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 		why = r.cfg.Trust.RefuseAsForbidden("Use a token: a region's certificate is accepted only by other regions, not by routers.")
 	}
 	if why == nil {
-		if strings.HasPrefix(path, "/console") {
+		if strings.HasPrefix(path, "/console") || strings.HasPrefix(path, "/batch") {
 			req.SetUserValue(trust.CallerContextKey{}, caller)
 		}
 		return true
@@ -41,5 +43,23 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	}
 	r.metrics.observeResponse(-1, why.Status, 0)
 	refuse(req, refusal{why.Status, why.ProblemType, why.Detail})
+	return false
+}
+
+// authorizeLines is like authorize for the lines of a batch, some of which only operators may send.
+func (f *proxyRequest) authorizeLines() bool {
+	if !strings.HasPrefix(f.path, "/batch") || f.cfg.Trust.RoleFromContext(f.req) >= trust.RoleOperator {
+		return true
+	}
+	body, err := f.decompressedBody() // After other errors the region refuses the body too.
+	if errors.Is(err, httpserver.ErrNoMemory) {
+		refuse(f.req, refusalForReadError(err))
+		return false
+	}
+	if !bytes.Contains(body, []byte(`.set"`)) || !f.anyBodyLineMatches(api.IsSetLine) {
+		return true
+	}
+	why := f.cfg.Trust.RefuseAsForbidden(api.SetNeedsOperator)
+	refuse(f.req, refusal{why.Status, why.ProblemType, why.Detail})
 	return false
 }

@@ -27,10 +27,7 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 		req.SetConnectionClose()
 	}
 	r := refusalForReadError(err)
-	switch {
-	case errors.Is(err, httpserver.ErrNoMemory):
-		r = refusal{503, "busy", "No region was asked: the requests of others fill the router's memory. Repeat it after Retry-After seconds."}
-	case errors.Is(err, httpserver.ErrTooLarge):
+	if errors.Is(err, httpserver.ErrTooLarge) {
 		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", limit, maxBatchBytes)}
 	}
 	return nil, &r
@@ -43,6 +40,8 @@ func refusalForReadError(err error) refusal {
 		return refusal{431, "head-too-large", fmt.Sprintf("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)}
 	case errors.Is(err, httpserver.ErrTooManyConns):
 		return refusal{503, "busy", "Nothing was done: the router has too many connections. Try again in a second, or another router."}
+	case errors.Is(err, httpserver.ErrNoMemory):
+		return refusal{503, "busy", "No region was asked: the requests of others fill the router's memory. Repeat it after Retry-After seconds."}
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return refusal{408, "too-slow", "The client sent too little for too long. Send the request again, without pauses and at 1 KiB/s at least."}
 	}

@@ -24,7 +24,7 @@ var errRegionBuildTooOld = errors.New("runs an older build")
 func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 	unknown := map[format.Version]string{
 		format.Deletion: "deletions, X-Expires or If-Match", format.Atomic: "atomic batches", format.Erasure: "erasures", format.Stock: "stock",
-		format.Conditional: "conditional writes, durations, /expire, pages of sets, filters of conflicts, unescaped slashes in keys or handles in plain batches",
+		format.Conditional: "conditional writes, durations, /expire, counter.set, stock.set, pages of sets, filters of conflicts, unescaped slashes in keys or handles in plain batches",
 	}[f.missingFormat]
 	if f.isChangeFeed {
 		unknown = "feed of changes"
@@ -100,7 +100,7 @@ func (f *proxyRequest) formatOfHeaders() format.Version {
 
 func (f *proxyRequest) formatOfLine(l lineOptions) format.Version {
 	switch {
-	case l.Limit != nil, l.After != nil, l.Order != nil, l.Has != nil, strings.HasSuffix(l.Op, ".expire"),
+	case l.Limit != nil, l.After != nil, l.Order != nil, l.Has != nil, strings.HasSuffix(l.Op, ".expire"), strings.HasSuffix(l.Op, ".set"),
 		strings.HasPrefix(l.Op, "handle.") && f.atomic == nonAtomicBatch:
 		return format.Conditional
 	case strings.HasSuffix(l.Op, ".delete"):
@@ -112,7 +112,7 @@ func (f *proxyRequest) formatOfLine(l lineOptions) format.Version {
 // mayHaveNewerLines reports whether formatOfLine might require a format for a line of the body. It is a cheap substring
 // search with false positives, which avoids parsing most bodies.
 func (f *proxyRequest) mayHaveNewerLines() bool {
-	signs := []string{`\u`, `.delete"`, `xpire`, `_match"`, `handle.`}
+	signs := []string{`\u`, `.delete"`, `xpire`, `.set"`, `_match"`, `handle.`}
 	if f.path == "/read" {
 		signs = []string{`\u`, `limit"`, `after"`, `order"`, `has"`}
 	} else if f.path != "/batch" {

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -178,7 +179,7 @@ func (f *proxyRequest) anyBodyLineMatches(matches func(text []byte) bool) bool {
 }
 
 func (f *proxyRequest) decompressedBody() ([]byte, error) {
-	if len(f.req.Request.Header.ContentEncoding()) == 0 {
+	if encoding := string(f.req.Request.Header.ContentEncoding()); encoding == "" || strings.EqualFold(encoding, "identity") {
 		return f.body, nil
 	}
 	return httpserver.Gunzip(f.req, nil, f.body, maxBatchBytes)

@@ -70,7 +70,7 @@ func (f *proxyRequest) proxy() {
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = parseAtomicity(f.req.Request.Header.RequestURI())
 	}
-	if f.checkAtomicBatchResidency() {
+	if f.authorizeLines() && f.checkAtomicBatchResidency() {
 		f.commitsAtMostOnce = f.hasClaimThatPreventsDuplicates()
 		f.dispatch()
 	}

@@ -128,7 +128,11 @@ func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxTextEditBytes))
 		return
 	}
-	class, _, _ := strings.Cut(asked.stringField("op"), ".")
+	class, verb, _ := strings.Cut(asked.stringField("op"), ".")
+	if verb == "set" { // Regions treat the console as an operator, whoever uses it.
+		problem.Write(w, http.StatusBadRequest, "malformed", "Send counter.set and stock.set to /batch.")
+		return
+	}
 	reply, pinned := c.refuseIfPinnedElsewhere(region.ClassNamed(class), asked.stringField("key"), in)
 	if !pinned {
 		reply = c.callRegion(r.Context(), in, asked.toRequest())

@@ -43,7 +43,7 @@ const (
 	Generation Version = 7
 
 	// Conditional adds no event and changes nothing that is stored. In X-Format it announces conditional writes, pages of
-	// sets and expiries given as durations. Older builds ignore If-None-Match and unknown query parameters.
+	// sets, durations, counter.set and stock.set. Older builds ignore If-None-Match and unknown query parameters.
 	Conditional Version = 8
 )
 

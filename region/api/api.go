@@ -42,6 +42,9 @@ type ReplicationProgress interface {
 	ShortenVector(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
+	// BeginSet and EndSet enclose writes that set counters and stock; see position.Tracker.BeginSet.
+	BeginSet(ctx context.Context) (blockingPeer string)
+	EndSet(inDoubt bool)
 	Reachable(region string) bool
 	// RegionExists returns false if no region of that name is known.
 	RegionExists(region string) bool

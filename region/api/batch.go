@@ -132,6 +132,9 @@ func (b *batchRequest) setVersionTrailer() error {
 // commits.
 func (b *batchRequest) commitChunk() {
 	defer func() { <-b.api.batchSlots }()
+	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
+	endSets := b.prepareSets()
+	defer endSets()
 	writes := make([]region.Write, 0, len(b.chunkLines))
 	var claims []region.Write
 	for _, l := range b.chunkLines {
@@ -142,7 +145,6 @@ func (b *batchRequest) commitChunk() {
 			writes = append(writes, l.write)
 		}
 	}
-	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
 	if len(writes) > 0 {
 		b.commitWrites(writes)
 	}

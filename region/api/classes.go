@@ -67,15 +67,16 @@ const (
 	batchFieldExpires
 	batchFieldIfMatch
 	batchFieldIfNoneMatch
+	batchFieldRestock
 	numBatchFields
 )
 
 func parseBatchLineFields(doc []byte) (rawJSONFields, error) {
-	return parseObject(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match", "if_none_match")
+	return parseObject(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match", "if_none_match", "restock")
 }
 
 // batchOpNames lists the operations that parseBatchOp accepts, for error messages.
-const batchOpNames = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete or .expire"
+const batchOpNames = "counter.incr, counter.decr, counter.set, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, stock.set, or the class and .delete or .expire"
 
 // parseBatchOp builds the write for a batch line's operation. It clears each JSON member that it uses, so that the caller
 // can reject the leftover members. w.Op is 0 if op is unknown.
@@ -86,6 +87,10 @@ func parseBatchOp(op []byte, in *rawJSONFields) (w region.Write, err error) {
 		if w.Amount, err = parseAmount(in.take(batchFieldAmount)); string(op) == `"counter.decr"` {
 			w.Amount = -w.Amount
 		}
+	case `"counter.set"`:
+		return parseCounterSet(in.take(batchFieldValue))
+	case `"stock.set"`:
+		return parseStockSet(in.take(batchFieldValue), in.take(batchFieldRestock))
 	case `"profile.put"`:
 		if w.Op, w.Value = region.PutProfile, string(in.take(batchFieldValue)); w.Value == "" {
 			err = problemUnprocessable.withDetail(`Send "value": any JSON value.`)

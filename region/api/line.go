@@ -40,6 +40,8 @@ func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 		}
 	}
 	switch l.err = err; {
+	case b.atomic && l.write.Op.SetsValue():
+		l.err = problemUnprocessable.withDetail("Send counter.set and stock.set in a batch that is not atomic.")
 	case b.atomic: // An atomic batch checks data residency and idempotency once, not per line.
 	case err == nil && b.options.condition.isSet() && !l.write.Class().Deletable():
 		l.err = problemMalformed.withDetail(`Leave out If-Match and If-None-Match, which do not apply to handles and stock, and send "if_match" or "if_none_match" in the lines that need them.`)
@@ -159,13 +161,14 @@ func (b *batchRequest) appendResult(l *batchLine) {
 
 // appendWriteResult appends the JSON members that are specific to the operation of a successful line.
 func (b *batchRequest) appendWriteResult(out []byte, l *batchLine) []byte {
+	if l.write.Op.Class() == region.Tags || l.write.Op.SetsValue() {
+		out = strconv.AppendBool(append(out, `,"changed":`...), l.result.Changed)
+	}
 	switch class := l.write.Op.Class(); {
 	case class == region.Counter:
 		return appendCounterValue(append(out, `,"value":`...), l.result.Value)
 	case class == region.Stock:
 		return appendStockLevel(out, region.ParseStockLevel(l.result.Value))
-	case class == region.Tags:
-		return strconv.AppendBool(append(out, `,"changed":`...), l.result.Changed)
 	case class == region.Handle && !b.atomic:
 		return b.appendHandle(append(out, ','), l.write.Key, l.result.Value)
 	}

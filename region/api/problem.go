@@ -38,6 +38,7 @@ var (
 	problemRequestTimeout          = problemType{408, "too-slow", "The request did not arrive in time"}
 	problemWrongRegion             = problemType{412, "other-region", "The request is for another region"}
 	problemRecordGone              = problemType{412, "gone", "The record does not exist"}
+	problemStockHasSales           = problemType{409, "has-sales", "The stock has sales"}
 	problemRecordExists            = problemType{412, "exists", "The record exists already"}
 	problemRecordChanged           = problemType{412, "changed", "The record has changed"}
 	problemTooLarge                = problemType{413, "too-large", "The request is too large"}

@@ -146,6 +146,9 @@ func problemForStockError(err error) *problem {
 	if errors.Is(err, region.ErrTooFewFrozenUnits) {
 		return problemUnprocessable.withDetail("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
+	if errors.Is(err, region.ErrStockHasSales) {
+		return problemStockHasSales.withDetail(`Nothing was written: raising this stock could put sold units on sale again. Send "restock":true if the units exist.`)
+	}
 	s, ok := errors.AsType[*region.ShortageError](err)
 	if !ok {
 		return nil

@@ -3,6 +3,7 @@ package escrow
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -91,13 +92,13 @@ func (r *Manager) Sell(ctx context.Context, writes []region.Write, deadline time
 func (r *Manager) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
-	needed := r.unitsOfSatisfiablePurchases(ctx, writes)
+	needed := r.withUnitsToWriteOff(ctx, writes, r.unitsOfSatisfiablePurchases(ctx, writes))
 	waited, queueFull := r.acquireUnitsAndCommit(ctx, needed, deadline, func() { results, errs = commit(ctx, writes) })
 	r.recordWaitTimeAndStartRefills(ctx, needed, waited)
 	var again []region.Write
 	var places []int
 	for i, err := range errs {
-		if !queueFull && r.shouldRetry(ctx, err, deadline) {
+		if !queueFull && writes[i].Op == region.TakeStock && r.shouldRetry(ctx, err, deadline) {
 			again, places = append(again, writes[i]), append(places, i)
 		}
 	}
@@ -142,6 +143,21 @@ func (r *Manager) unitsOfSatisfiablePurchases(ctx context.Context, writes []regi
 		}
 	}
 	return needed
+}
+
+// withUnitsToWriteOff adds to needed, which may be nil, the units that this region must hold to set stocks to lower values.
+func (r *Manager) withUnitsToWriteOff(ctx context.Context, writes []region.Write, needed map[string]int64) map[string]int64 {
+	all := map[string]int64{}
+	maps.Copy(all, needed)
+	for i := range writes {
+		if w := &writes[i]; w.Op == region.SetStock {
+			level := r.Positions.EscrowAccounts().StockLevel(r.readShares(ctx, w.Key).stock.Units())
+			if excess := level.UnsoldUnits - w.Amount; excess > all[w.Key] {
+				all[w.Key] = excess
+			}
+		}
+	}
+	return all
 }
 
 // restateShortageForWholeBatch updates a *region.ShortageError in err to state how many units the whole atomic batch needs. The

@@ -3174,7 +3174,7 @@ components:
           schema:
             allOf:
               - $ref: '#/components/schemas/Problem'
-              - properties: {type: {type: string, enum: [/problems/taken, /problems/outdated, /problems/sold-out, /problems/erased]}}
+              - properties: {type: {type: string, enum: [/problems/taken, /problems/outdated, /problems/sold-out, /problems/has-sales, /problems/erased]}}
     TooLarge:
       description: The request is too large. A body is at most 64 KiB, an edit of a text 256 KiB, a batch 8 MiB, and a text a million characters.
       headers:
@@ -3436,7 +3436,7 @@ components:
       description: The `after` of the set's next page. Only the last page has none, and a short or empty page may have one.
     Changed:
       type: boolean
-      description: Whether adding or removing the tag changed the members of the set in this region.
+      description: Whether adding or removing the tag changed the members of the set in this region, or counter.set or stock.set changed the value.
     Expiry:
       type: string
       description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. A duration with the units ms, s, m, h or d counts from the commit. `never` removes the expiry.
@@ -3473,6 +3473,7 @@ components:
             - /problems/outdated
             - /problems/erased
             - /problems/sold-out
+            - /problems/has-sales
             - /problems/last-region
             - /problems/trimmed
             - /problems/other-region
@@ -3832,6 +3833,28 @@ components:
             op: {type: string, enum: [stock.add, stock.take]}
             key: {$ref: '#/components/schemas/Name'}
             by: {$ref: '#/components/schemas/Pieces'}
+            id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          description: For operators, and not in an atomic batch. Needs every region, unless the key is pinned.
+          additionalProperties: false
+          required: [op, key, value]
+          properties:
+            op: {type: string, enum: [counter.set]}
+            key: {$ref: '#/components/schemas/Name'}
+            value: {type: integer, format: int64}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            if_none_match: {$ref: '#/components/schemas/IfNoneMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
+            id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          description: Like counter.set, for the units that are left.
+          additionalProperties: false
+          required: [op, key, value]
+          properties:
+            op: {type: string, enum: [stock.set]}
+            key: {$ref: '#/components/schemas/Name'}
+            value: {type: integer, format: int64, minimum: 0, maximum: 1000000000000}
+            restock: {type: boolean, description: Permits raising a stock that has sales.}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           description: In an atomic batch, a handle that is put must be free.

@@ -100,7 +100,7 @@ func (t *Tracker) buildReport() region.Report {
 		Format: format.Newest, EscrowEpoch: l.EscrowAccount.Epoch, WorldDigest: v.membershipToReport().Digest,
 		Vote: t.electionState.Vote, Proposal: t.electionState.Proposal, EligibleToLead: t.electionState.EligibleToLead, ResignedTerms: t.electionState.ResignedTerms, NormalizesHandleNames: true, LeadershipProbe: t.lastProbe.ID,
 		VoteWithheld: t.electionState.Vote == nil && !t.electionState.NoStoredVote, MayLackDeletions: !v.CaughtUpSinceOpen(), Decommissioning: v.decommissioningRegions(),
-		ApplyStalled: v.MergeIsFailing(), Pins: v.pinsToReport(), AwaitsEntries: t.awaitsEntries(),
+		ApplyStalled: v.MergeIsFailing(), Pins: v.pinsToReport(), AwaitsEntries: t.awaitsEntries(), SettingValues: t.isSettingValues(),
 	}
 	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.lastWriterHeartbeat)), false
 	for _, p := range t.voters() {

@@ -43,6 +43,7 @@ type trackerState struct {
 	initialSync  initialSync
 	pins         pinState
 	stall        mergeStall
+	sets         setState
 
 	leavingSince            time.Time    // when this region's decommissioning began, or zero
 	membershipAfterLeaving  region.World // the membership that continues after the region has left

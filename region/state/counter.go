@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"maps"
+	"math/big"
 	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -17,12 +18,28 @@ func (counterRules) addEventReads(r *Rows, ev *region.Event) { addToReadSet(r.Co
 func (counterRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	cell := p.Rows.Counter[w.Key]
 	pn, ok := cell.New.Add(p.Entry.Origin, w.Amount)
+	if w.Op == region.SetCounter {
+		if value := formatCounter(cell.New); cell.New.Exists() && value == strconv.FormatInt(w.Amount, 10) {
+			return region.Result{Outcome: region.Done, Value: value}, nil
+		}
+		pn, ok = totalsForValue(cell.New, p.Entry.Origin, w.Amount)
+	}
 	if !ok {
 		return region.Result{}, fmt.Errorf("%w: %s", region.ErrOverflow, w.Key)
 	}
 	result := p.emit(region.Event{Kind: region.CounterSet, Key: w.Key, PN: pn})
-	result.Value = formatCounter(cell.New)
+	result.Value, result.Changed = formatCounter(cell.New), w.Op == region.SetCounter
 	return result, nil
+}
+
+// totalsForValue returns the totals of log that give the counter a new value, or false if they would overflow.
+func totalsForValue(shares crdt.Shares, log crdt.Origin, value int64) (crdt.PN, bool) {
+	if value == 0 && !shares.Exists() {
+		return crdt.PN{P: 1, N: 1}, true // An increment and a decrement create the counter in every release.
+	}
+	difference := new(big.Int).Sub(big.NewInt(value), shares.Value())
+	pn, ok := shares.Add(log, difference.Int64())
+	return pn, ok && difference.IsInt64()
 }
 
 // formatCounter returns the counter's value in decimal. It uses a big integer only if the sum overflows.

@@ -142,7 +142,7 @@ func (p *Plan) isLateWriteToExpiredRecord(w *region.Write, ref region.Ref) bool 
 // guaranteesRecordExists reports whether the record is certain to exist after w.
 func guaranteesRecordExists(w *region.Write) bool {
 	switch w.Op {
-	case region.PutProfile, region.IncrCounter, region.AddTag:
+	case region.PutProfile, region.IncrCounter, region.SetCounter, region.AddTag:
 		return true
 	case region.PatchPrefs:
 		return slices.ContainsFunc(w.Fields, func(f region.Field) bool { return !f.Null })

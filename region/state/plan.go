@@ -61,7 +61,11 @@ func (p *Plan) PlanWrite(w *region.Write) (region.Result, error) {
 		return p.planIdempotent(w, (*Plan).planAtomicBatch)
 	}
 	if !w.Class().Deletable() {
-		return p.planIdempotent(w, rulesOf(w.Class()).plan)
+		result, err := p.planIdempotent(w, rulesOf(w.Class()).plan)
+		if result.Replayed && w.Op == region.SetStock {
+			result.UnpackValue(result.Value)
+		}
+		return result, err
 	}
 	result, err := p.planIdempotent(withAbsoluteExpiry(w, p.Now), (*Plan).planRecordWrite)
 	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w

@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"maps"
+	"math"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -39,6 +40,7 @@ func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err erro
 	}
 	if result.Outcome = region.Done; len(totals) > 0 {
 		result = p.emit(region.Event{Kind: region.StockSet, Key: w.Key, Stock: totals})
+		result.Changed = w.Op == region.SetStock
 	}
 	result.Value = p.EscrowAccounts.StockLevel(cell.New.Units()).String()
 	return result, nil
@@ -59,10 +61,34 @@ func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error
 			return crdt.Stock{}, nil
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: transferAmount(w, units[own])}, nil
+	case region.SetStock:
+		return p.setStockLevel(w, stock, units)
 	case region.ReleaseFrozenStock:
 		return p.releaseFrozenUnits(w, units)
 	}
 	return p.distributeNewStock(w), nil
+}
+
+// setStockLevel returns the changes that leave w.Amount units. Excess units must not count as sales, and an account cannot
+// write off its own. They are therefore transferred to an account that no region has, and written off there.
+func (p *Plan) setStockLevel(w *region.Write, stock crdt.Stock, units map[crdt.Origin]int64) (crdt.Stock, error) {
+	void, level := crdt.Origin{Region: "void", Epoch: math.MaxInt32}, p.EscrowAccounts.StockLevel(units)
+	given, writtenOff := crdt.Line{Move: crdt.Given, Other: void}, crdt.Line{Move: crdt.Counted, Other: void}
+	excess := level.UnsoldUnits - w.Amount
+	switch {
+	case len(stock) == 0 && excess == 0: // A stock exists only if it has a positive total.
+		return crdt.Stock{{Move: crdt.Added}: 1, given: 1, writtenOff: 1}, nil
+	case excess > level.LocalUnits:
+		return nil, p.EscrowAccounts.NewShortageError(w.Key, excess, units)
+	case excess >= 0:
+		return crdt.Stock{given: excess, writtenOff: excess}, nil
+	}
+	for line := range stock {
+		if line.Move == crdt.Taken && !w.Stock.Restock {
+			return nil, region.ErrStockHasSales
+		}
+	}
+	return p.distributeNewStock(&region.Write{Key: w.Key, Amount: -excess}), nil
 }
 
 // transferAmount returns the number of units that an account with the given balance transfers for the request w.

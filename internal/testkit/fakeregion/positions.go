@@ -130,3 +130,9 @@ func (r *Region) Ready() (bool, string) {
 
 // WorldClock returns the local time.
 func (*Region) WorldClock() time.Time { return time.Now() }
+
+// BeginSet never waits.
+func (*Region) BeginSet(context.Context) string { return "" }
+
+// EndSet does nothing.
+func (*Region) EndSet(bool) {}
