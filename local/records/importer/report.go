@@ -134,7 +134,7 @@ func (rp *report) finish() error {
 	if rp.expired > 0 {
 		expired = fmt.Sprintf(", %d expired", rp.expired)
 	}
-	fmt.Fprintf(rp.stderr, "%s: %d %s, %d unchanged, %d refused%s\n", english.Plural(rp.rows, "row", ""), rp.different, verb, rp.unchanged, rp.refused, expired)
+	fmt.Fprintf(rp.stderr, "%d %s: %d %s, %d unchanged, %d refused%s\n", rp.rows, english.PluralWord(rp.rows, "row", ""), rp.different, verb, rp.unchanged, rp.refused, expired)
 	for _, reason := range slices.Sorted(maps.Keys(rp.reasons)) {
 		c := rp.reasons[reason]
 		fmt.Fprintln(rp.stderr, terminal.Escape(fmt.Sprintf("  %d %s, first at line %d: %s", c.rows, reason, c.first.Line, c.first.Detail)))

@@ -16,6 +16,8 @@ const awkwardWrites = `{"op":"profile.put","key":"exact","value":` + exactValue 
 {"op":"profile.put","key":"null","value":null}
 {"op":"profile.put","key":" a/../b?c#d%2F+{id}\"🙂 ","value":"","expires":"2099-01-02T03:04:05.678Z"}
 {"op":"prefs.patch","key":"exact","value":{"v":` + exactValue + `,"Key":"007","key":{"n":null}," ":false},"expires":"7d"}
+{"op":"prefs.patch","key":"emptied","value":{"a":1}}
+{"op":"prefs.patch","key":"emptied","value":{"a":null}}
 {"op":"counter.incr","key":"long","by":9007199254740993,"expires":"12h"}
 {"op":"counter.decr","key":"negative","by":5}
 {"op":"counter.incr","key":"zero","expires":"1h"}
@@ -50,8 +52,8 @@ func TestExport_ImportsIntoAnEmptyWorld(t *testing.T) {
 	from.request("us", "POST", "/batch", large.String())
 	from.request("us", "PUT", "/profile/largest", `"`+strings.Repeat("x", 64<<10-2)+`"`)
 	want := from.records("us")
-	if n := strings.Count(want, "\n"); n != 2116 {
-		t.Fatalf("the first world has %d records, want 2116", n)
+	if n := strings.Count(want, "\n"); n != 2117 {
+		t.Fatalf("the first world has %d records, want 2117", n)
 	}
 	wantText(t, want, ":05.678")
 
