@@ -20,7 +20,7 @@ func Commands() []*cli.Command {
 	all := []*cli.Command{getCommand(), putCommand(), deleteCommand(), listCommand(), watchCommand(), conflictsCommand(), exportCommand()}
 	for _, c := range all {
 		c.Flags = append(c.Flags, &cli.BoolFlag{Name: "json", Usage: "print JSON lines on a terminal too"})
-		c.ShellComplete, c.DisableSliceFlagSeparator = completeClass, true // A tag may contain commas.
+		c.DisableSliceFlagSeparator = true // A tag may contain commas.
 		terminal.Command(c)
 	}
 	return all
@@ -110,14 +110,6 @@ func (v *invocation) parseLateFlags() error {
 	}
 	v.args = append(v.args, rest...)
 	return nil
-}
-
-func completeClass(ctx context.Context, c *cli.Command) {
-	if c.NArg() == 0 && strings.HasPrefix(c.ArgsUsage, "CLASS") || strings.HasSuffix(c.Args().First(), "-class") {
-		fmt.Fprintln(c.Root().Writer, strings.ReplaceAll(classNames, " ", "\n"))
-		return
-	}
-	cli.DefaultCompleteWithFlags(ctx, c)
 }
 
 // notef prints a line to standard error, after the output so far.

@@ -111,8 +111,8 @@ func testClasses(t *testing.T) {
 		{"", "export --prefix gdpr:", `"key":"gdpr:1"`, "not one snapshot"},
 		{"", "put profile k text", "", "is not JSON"},
 		{"", "get --a\u202e", "", `a\u202e`},
-		{"", "get --generate-shell-completion", "prefs\ncounter\n"},
-		{"", "export --class --generate-shell-completion", "prefs\ncounter\n"},
+		{"", "get --generate-shell-completion", "profile\ncounter\n"},
+		{"", "export --class --generate-shell-completion", "profile\ncounter\n"},
 	} {
 		check(t, c[0], c[1], c[2], c[3])
 	}

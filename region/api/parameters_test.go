@@ -162,7 +162,7 @@ func TestParameters_AreThoseOfTheDescription(t *testing.T) {
 	for path, item := range file.Paths {
 		for method, raw := range item {
 			var op struct{ Parameters []struct{ Name, In string } }
-			if json.Unmarshal(raw, &op) != nil || path == "/changes" || path == "/ticket" || file.Paths[path+"/{key}"] != nil || path == "/handle" {
+			if json.Unmarshal(raw, &op) != nil || path == "/changes" || path == "/ticket" || path == "/index/{name}" || file.Paths[path+"/{key}"] != nil || path == "/handle" {
 				continue // it is no operation, or checks its query itself
 			}
 			route := [2]string{strings.ToUpper(method), regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "a")}

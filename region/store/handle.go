@@ -78,7 +78,7 @@ func putHandles(b *bulk.Batch, cells map[string]*state.RowChange[crdt.Register])
 			b.Add(deleteHandles, name)
 		default:
 			held := region.ParseHandleState(r)
-			b.Add(upsertHandles, name, bulk.NullIfEmpty(held.Claimant), bulk.NullIfEmpty(string(held.ReservedFor)), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
+			b.Put(upsertHandles, cell.Old.Empty(), name, bulk.NullIfEmpty(held.Claimant), bulk.NullIfEmpty(string(held.ReservedFor)), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
 		}
 	}
 }

@@ -62,7 +62,7 @@ func putPrefs(b *bulk.Batch, cells map[state.Member]*state.RowChange[crdt.Regist
 		case r.Empty():
 			b.Add(deletePrefs, m.Key, m.Name)
 		default:
-			b.Add(upsertPrefs, m.Key, m.Name, valueOrNull(r), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
+			b.Put(upsertPrefs, cell.Old.Empty(), m.Key, m.Name, valueOrNull(r), int64(r.Stamp), r.Origin.String(), r.Seq, r.Ordinal)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	setsPerRoundTrip = 32
+	setsPerRoundTrip = 100
 	// maxSkippedTags bounds the deleted tags that the pages of one read skip. Each set gets an equal share.
 	maxSkippedTags = 10_000
 	countTimeout   = 30 * time.Second
@@ -35,8 +35,8 @@ const (
 			select tag, bool_or(%s) as live, row_number() over (order by tag %[2]s rows unbounded preceding) as n
 			from tags where key = wanted and %[3]s group by tag order by tag %[2]s limit $4) scanned
 		where live or n = $4 limit $3) page`
-	selectPresentTags = `select distinct name collate "C", true, false from (select $1::text) asked(wanted), unnest($2::text[]) name
-		where exists (select from tags where key = wanted and tag = name and ` + whereAddIsLive + ` offset 0) order by 1`
+	selectPresentTags = `select distinct n, name collate "C" from unnest($1::bigint[], $2::text[], $3::text[]) asked(n, wanted, name)
+		where exists (select from tags where key = wanted and tag = name and ` + whereAddIsLive + ` offset 0) order by 1, 2`
 	selectSetSizes = `select wanted, size, stored from unnest($1::text[]) wanted, lateral (
 		select count(*) filter (where live) as size, count(*) as stored
 		from (select bool_or(` + whereAddIsLive + `) as live from tags where key = wanted group by tag order by tag limit $2) tag) counted`
@@ -64,9 +64,10 @@ func (s *Store) readSets(ctx context.Context, tx pageTx, sets []*setRead, maxByt
 		batch := &pgx.Batch{}
 		for _, set := range some {
 			set.item = region.Item{Ref: set.item.Ref} // The read may have started again.
-			set.queueTags(batch, maxSkippedTags/len(sets))
-			batch.Queue("select coalesce(("+s.classes.tags.expirySQL("$1")+"), '')", set.item.Key).QueryRow(func(row pgx.Row) error { return row.Scan(&set.item.Expires) })
+			set.queuePage(batch, maxSkippedTags/len(sets))
 		}
+		queuePresentTags(batch, some)
+		s.queueExpiries(batch, some)
 		if err := tx.SendBatch(ctx, batch).Close(); err != nil {
 			return nil, 0, err
 		}
@@ -91,16 +92,48 @@ func (s *Store) readSets(ctx context.Context, tx pageTx, sets []*setRead, maxByt
 	return items, maxBytes, nil
 }
 
-func (r *setRead) queueTags(b *pgx.Batch, maxSkipped int) {
+// queuePresentTags queues one query for the membership tests of all sets.
+func queuePresentTags(b *pgx.Batch, sets []*setRead) {
+	var positions []int64
+	var keys, tags []string
+	for n, set := range sets {
+		for _, tag := range set.query.Has {
+			positions, keys, tags = append(positions, int64(n)), append(keys, set.item.Key), append(tags, tag)
+		}
+	}
+	if len(tags) > 0 {
+		b.Queue(selectPresentTags, positions, keys, tags).Query(scanIntoSets(sets, func(item *region.Item, tag string) {
+			item.Members = append(item.Members, region.Field{Name: tag})
+		}))
+	}
+}
+
+func (s *Store) queueExpiries(b *pgx.Batch, sets []*setRead) {
+	keys := make([]string, len(sets))
+	for n, set := range sets {
+		keys[n] = set.item.Key
+	}
+	b.Queue("select n - 1, value from unnest($1::text[]) with ordinality asked(wanted, n), lateral ("+s.classes.tags.expirySQL("wanted")+" offset 0) expiry where value is not null", keys).
+		Query(scanIntoSets(sets, func(item *region.Item, expiry string) { item.Expires = region.Expiry(expiry) }))
+}
+
+// scanIntoSets returns a function that reads rows of a position in sets and a text, and calls store for each.
+func scanIntoSets(sets []*setRead, store func(*region.Item, string)) func(pgx.Rows) error {
+	return func(rows pgx.Rows) error {
+		n, text := 0, ""
+		_, err := pgx.ForEachRow(rows, []any{&n, &text}, func() error { store(&sets[n].item, text); return nil })
+		return err
+	}
+}
+
+func (r *setRead) queuePage(b *pgx.Batch, maxSkipped int) {
 	q, order, beyond := r.query, "asc", "tag > $2"
 	if q.Descending {
 		if order, beyond = "desc", "tag < $2"; q.After == "" {
 			beyond = "$2 = ''"
 		}
 	}
-	if q.Has != nil {
-		b.Queue(selectPresentTags, r.item.Key, q.Has).Query(r.scanTags)
-	} else if q.Limit > 0 {
+	if q.Has == nil && q.Limit > 0 {
 		b.Queue(fmt.Sprintf(selectTagPage, whereAddIsLive, order, beyond), r.item.Key, q.After, q.Limit+1, q.Limit+1+maxSkipped).Query(r.scanTags)
 	}
 }
@@ -109,7 +142,7 @@ func (r *setRead) scanTags(rows pgx.Rows) error {
 	var tag string
 	var live, gaveUp bool
 	_, err := pgx.ForEachRow(rows, []any{&tag, &live, &gaveUp}, func() error {
-		if r.query.Has == nil && len(r.item.Members) == r.query.Limit {
+		if len(r.item.Members) == r.query.Limit {
 			r.item.Next = r.item.Members[r.query.Limit-1].Name
 			return nil
 		}

@@ -63,7 +63,7 @@ func putTags(b *bulk.Batch, cells map[state.Member]*state.RowChange[crdt.Dots]) 
 		}
 		for _, d := range cell.New {
 			if !slices.Contains(cell.Old, d) {
-				b.Add(upsertTags, m.Key, m.Name, d.Origin.String(), d.Ordinal, d.Seq)
+				b.Put(upsertTags, len(cell.Old) == 0, m.Key, m.Name, d.Origin.String(), d.Ordinal, d.Seq)
 			}
 		}
 	}

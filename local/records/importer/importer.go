@@ -20,8 +20,8 @@ import (
 const (
 	maxChunkRows  = 1000 // the limit of one read
 	maxChunkBytes = 1 << 20
-	// maxRunningChunks lets the round trips of handles overlap, and leaves most of a region's 16 batch slots to others.
-	maxRunningChunks = 6
+	// maxRunningChunks lets the round trips of handles overlap, and leaves half of a region's 16 batch slots to others.
+	maxRunningChunks = 8
 	retryPause       = 500 * time.Millisecond
 )
 

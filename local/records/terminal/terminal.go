@@ -16,6 +16,7 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/region"
 )
 
 // IsTerminal reports whether w is a terminal.
@@ -44,6 +45,7 @@ func Escape(text string) string {
 func Command(c *cli.Command) *cli.Command {
 	action := c.Action
 	c.Flags = append(c.Flags, ConnectionFlags()...)
+	c.ShellComplete = completeClass
 	c.HideHelpCommand = true // A key or a file may be called "help".
 	c.OnUsageError = func(ctx context.Context, c *cli.Command, err error, _ bool) error {
 		return exitError(ctx, program.UsageError(ctx, c, err, true))
@@ -62,6 +64,9 @@ func exitError(ctx context.Context, err error) error {
 	if errors.Is(err, client.ErrUnauthorized) {
 		err = fmt.Errorf("%w (this command reads its token from PANGEA_TOKEN)", err)
 	}
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		err = fmt.Errorf("%w (start the regions with `pangea up`, or name others with --address)", err)
+	}
 	file, _ := errors.AsType[*os.PathError](err)
 	switch {
 	case ctx.Err() != nil:
@@ -72,4 +77,15 @@ func exitError(ctx context.Context, err error) error {
 		return errors.New(Escape(strings.ReplaceAll(err.Error(), "\n", "; ")))
 	}
 	return err
+}
+
+// completeClass prints the classes where the command line expects one, and the flags elsewhere.
+func completeClass(ctx context.Context, c *cli.Command) {
+	if c.NArg() == 0 && strings.HasPrefix(c.ArgsUsage, "CLASS") || c.NArg() > 0 && strings.HasSuffix(c.Args().Get(c.NArg()-1), "-class") {
+		for _, class := range region.Classes() {
+			fmt.Fprintln(c.Root().Writer, class)
+		}
+		return
+	}
+	cli.DefaultCompleteWithFlags(ctx, c)
 }
