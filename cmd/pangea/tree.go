@@ -64,7 +64,7 @@ func rootCommand() *cli.Command {
 		HideHelpCommand:       true,
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
-			withHelpCategory("1. Try a world on this machine", append(local.LocalStackCommands(),
+			withHelpCategory("1. Try a world on this machine", append(local.LocalStackCommands(), local.SandboxCommand(),
 				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
 			withHelpCategory("2. Read and write records", append(records.Commands(), importer.Command())...),
 			withHelpCategory("3. Operate a world, local or deployed", local.OperatorCommands()...),

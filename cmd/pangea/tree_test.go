@@ -87,7 +87,7 @@ func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 		firstWords = append(firstWords, match[1])
 	}
 	want := strings.Fields(`
-		Try     up demo down clean boards postgres compose
+		Try     up demo down clean boards postgres sandbox compose
 		Read    get put delete list watch conflicts export import
 		Operate status logs psql verify world cert drain erase stock
 		Serve   region router witness

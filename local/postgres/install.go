@@ -28,6 +28,9 @@ func EnsureInstalled(ctx context.Context, progress func(string)) (Binaries, erro
 	if !errors.Is(err, ErrNotFound) {
 		return found, err
 	}
+	if ctx.Err() != nil { // An interrupted search does not show that Postgres is missing.
+		return Binaries{}, ctx.Err()
+	}
 	lock, err := lockInstall() // the tests of several packages may install at once
 	if err != nil {
 		return Binaries{}, err

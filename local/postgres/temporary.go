@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"syscall"
 
@@ -44,7 +43,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	}
 	c := New(filepath.Join(dataRoot, "data"), address, bin)
 	c.maxConnections = 200
-	if c.removeTemporaryCluster, err = startCleanupProcess(dir, dataRoot, c.socketDir()); err != nil {
+	if c.removeTemporaryCluster, err = process.RunAtExit(cleanupScript, dir, dataRoot, c.socketDir()); err != nil {
 		return nil, err
 	}
 	if err := c.Start(ctx); err != nil {
@@ -60,27 +59,10 @@ func (c *Cluster) Close() error {
 	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.removeTemporaryCluster())
 }
 
-// cleanupScript deletes a temporary cluster when its standard input is closed, which also happens if the parent process
-// is killed. It first stops the postmaster, if there is still a pid file. Its arguments are the temporary directory,
-// the data root and the socket directory.
+// cleanupScript deletes a temporary cluster. It first stops the postmaster, if there is still a pid file. Its arguments
+// are the temporary directory, the data root and the socket directory.
 const cleanupScript = `
-cat
 if [ -s "$2/data.pid" ] && kill -QUIT "$(cat "$2/data.pid")" 2>/dev/null; then
 	while [ -e "$2/data/postmaster.pid" ] && [ $((n += 1)) -lt 200 ]; do sleep 0.05; done
 fi
 rm -rf "$2" "$2.owner" "$1" "$3"`
-
-// startCleanupProcess runs cleanupScript in the background. The returned function triggers the cleanup and waits for
-// it.
-func startCleanupProcess(dir, dataRoot, sockets string) (remove func() error, err error) {
-	shell := exec.Command("/bin/sh", "-c", cleanupScript, "guard", dir, dataRoot, sockets)
-	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the script must survive Ctrl-C
-	input, err := shell.StdinPipe()
-	if err == nil {
-		err = shell.Start()
-	}
-	if err != nil {
-		return nil, fmt.Errorf("guard: %w", err)
-	}
-	return func() error { return errors.Join(input.Close(), shell.Wait()) }, nil
-}

@@ -37,3 +37,18 @@ func Start(cmd *exec.Cmd, pidFile, logFile string) error {
 	}
 	return nil
 }
+
+// RunAtExit arranges for a shell script to run when this process ends, even by SIGKILL: a shell waits for the end of a
+// pipe from this process. The returned function runs the script at once instead, and waits for it.
+func RunAtExit(script string, args ...string) (runNow func() error, err error) {
+	shell := exec.Command("/bin/sh", append([]string{"-c", "cat\n" + script, "guard"}, args...)...)
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the script must survive Ctrl-C
+	input, err := shell.StdinPipe()
+	if err == nil {
+		err = shell.Start()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("guard: %w", err)
+	}
+	return func() error { return errors.Join(input.Close(), shell.Wait()) }, nil
+}

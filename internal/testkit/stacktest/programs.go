@@ -33,6 +33,9 @@ var buildProgramsOnce = sync.OnceValues(func() (dir string, err error) {
 		return "", err
 	}
 	pangea := filepath.Join(dir, "pangea")
+	if built := os.Getenv("PANGEA_BIN"); built != "" {
+		_ = exec.Command("cp", built, pangea).Run() // go build does not link again if this copy is up to date.
+	}
 	if out, err := exec.Command("go", "build", "-o", pangea, "github.com/pangea-db/pangea/cmd/pangea").CombinedOutput(); err != nil {
 		return dir, fmt.Errorf("build pangea: %w\n%s", err, out)
 	}
