@@ -31,9 +31,12 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
 	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, outcomeNoEffect
-	response, err := c.checkFormatSupported(ctx, e, r)
+	response, err := e.checkFormatSupported(ctx, c.cfg.HTTP, r)
 	if err == nil {
 		response, seen.Status, o, err = c.send(ctx, e, r)
+	}
+	if o != outcomeFinal {
+		e.format.Store(nil)
 	}
 	seen.Region, seen.Err, seen.Took = response.Region, err, time.Since(begun)
 	c.cfg.Observe(ctx, seen)
@@ -43,13 +46,23 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 // send sends the request to the endpoint once. The returned HTTP status is 0 if there was no response.
 func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o attemptOutcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
+	var formatErr error
 	trace := &httptrace.ClientTrace{
 		GetConn: func(string) { dialed = true }, // a custom http.RoundTripper may never call these httptrace hooks
-		GotConn: func(httptrace.GotConnInfo) { connected = true },
+		GotConn: func(info httptrace.GotConnInfo) {
+			if connected, formatErr = true, nil; !info.Reused { // a new connection may lead to another build
+				e.format.Store(nil)
+				if _, formatErr = e.checkFormatSupported(ctx, c.unpooled, r); formatErr != nil {
+					_ = info.Conn.Close() // nothing has been sent yet
+				}
+			}
+		},
 	}
 	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
-	if err != nil {
+	if err != nil && formatErr != nil {
+		return response, 0, outcomeNoEffect, formatErr
+	} else if err != nil {
 		if err = e.recordNoResponse(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
 			return response, 0, outcomeNoEffect, err
 		}
@@ -104,7 +117,7 @@ func outcomeOfError(err error) attemptOutcome {
 func (c *Client) probe(ctx context.Context, e *endpoint) (ready bool) {
 	ctx, cancel := context.WithTimeout(ctx, unresponsiveAfter)
 	defer cancel()
-	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.probeClient, e.address)
+	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.unpooled, e.address)
 	if err == nil {
 		e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	}

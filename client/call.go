@@ -81,7 +81,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.restrictRetriesTo(at, err)
 			return response, false, nil
-		case errors.Is(err, request.Reason("busy")) && !t.request.IsRead() && (t.hasConditionalLines || t.request.IfMatchETag != "" || t.request.IfNoneMatch != ""):
+		case t.staysWithBusyRegion(problem):
 			t.lastErr = err // wait for this region: it still accepts others' writes, which the next region's check would miss
 			return response, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // never overwrite ErrBehind, which is the most useful error for the application
@@ -92,6 +92,13 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		return response, false, nil
 	}
 	return response, regionalRefusal != nil, regionalRefusal
+}
+
+// staysWithBusyRegion reports whether p, which may be nil, is the 503 of a ready region to a conditional write.
+func (t *call) staysWithBusyRegion(p *Problem) bool {
+	conditional := !t.request.IsRead() && (t.hasConditionalLines || t.request.IfMatchETag != "" || t.request.IfNoneMatch != "")
+	return conditional && p != nil && p.Status == http.StatusServiceUnavailable &&
+		!slices.Contains([]string{"not-ready", "no-region-ready", "not-caught-up"}, p.Name())
 }
 
 // errIdempotencyKeyReused means that the idempotency key belongs to another request.

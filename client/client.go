@@ -17,7 +17,7 @@ import (
 // Client sends requests to the regions. It is safe for concurrent use.
 type Client struct {
 	cfg              Config
-	probeClient      *http.Client
+	unpooled         *http.Client // for probes and feeds, which neither wait for the connections of calls nor occupy them
 	endpoints        []*endpoint
 	idempotentWrites idempotentWriteCache
 	pinnedPrefixes   pinnedPrefixCache
@@ -33,14 +33,14 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{cfg: cfg, probeClient: withoutKeepAlives(*cfg.HTTP)}
+	c := &Client{cfg: cfg, unpooled: withoutKeepAlives(*cfg.HTTP)}
 	if cfg.CAFile != "" {
-		if err := cmp.Or(enableCAFileReload(c.cfg.HTTP, cfg.CAFile), enableCAFileReload(c.probeClient, cfg.CAFile)); err != nil {
+		if err := cmp.Or(enableCAFileReload(c.cfg.HTTP, cfg.CAFile), enableCAFileReload(c.unpooled, cfg.CAFile)); err != nil {
 			return nil, err
 		}
 	}
 	if token != nil {
-		c.cfg.HTTP, c.probeClient = token.wrapClient(*cfg.HTTP), token.wrapClient(*c.probeClient)
+		c.cfg.HTTP, c.unpooled = token.wrapClient(*cfg.HTTP), token.wrapClient(*c.unpooled)
 	}
 	for _, address := range cfg.Addresses {
 		c.endpoints = append(c.endpoints, newEndpoint(address))

@@ -230,9 +230,9 @@ func TestConditions_WaitForABusyRegion(t *testing.T) {
 		func(s *client.Session) error { return errorOf(s.Do(t.Context(), &b)) },
 		func(s *client.Session) error { return errorOf(s.Atomic(t.Context(), &b)) },
 	} {
-		near, nearWrites := script(t, "8", "503 busy", "503 not-ready")
+		near, nearWrites := script(t, "8", "503 busy", "503 unavailable", "503 not-ready")
 		far, farWrites := script(t, "8", "412 changed")
 		mustBe(t, write(session(t, near, far)), client.ErrChanged)
-		wantPrinted(t, "2 1", nearWrites.Load(), farWrites.Load())
+		wantPrinted(t, "3 1", nearWrites.Load(), farWrites.Load())
 	}
 }

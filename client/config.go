@@ -45,7 +45,7 @@ type Config struct {
 	TLS *tls.Config
 	// HTTP sends the requests. Its own Timeout should be 0. Redirections of writes are not followed.
 	//
-	// Defaults to a client that keeps 100 unused connections to each address.
+	// Defaults to a client that opens at most 256 connections to each address, besides those of feeds and probes.
 	HTTP *http.Client
 	// Observe is called after each attempt, for metrics and logs. It must not block.
 	Observe func(context.Context, Attempt)
@@ -123,7 +123,7 @@ func withoutWriteRedirects(base http.Client) *http.Client {
 func withoutKeepAlives(base http.Client) *http.Client {
 	if t, ok := cmp.Or(base.Transport, http.DefaultTransport).(*http.Transport); ok {
 		t = t.Clone()
-		t.DisableKeepAlives = true
+		t.DisableKeepAlives, t.MaxConnsPerHost = true, 0
 		base.Transport = t
 	}
 	return &base
@@ -135,7 +135,8 @@ func newTransport(tlsConfig *tls.Config) *http.Transport {
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&dial.Dialer{Timeout: 1500 * time.Millisecond}).DialContext,
 		TLSHandshakeTimeout: 2 * time.Second,
-		MaxIdleConnsPerHost: 100,
+		MaxConnsPerHost:     256,
+		MaxIdleConnsPerHost: 256,
 		IdleConnTimeout:     15 * time.Second, // shorter than the servers' idle timeout, so that the client closes first
 		ForceAttemptHTTP2:   true,
 		// A proxy may offer HTTP/2. All calls then share one connection, and pings detect if it dies silently.

@@ -5,12 +5,14 @@ import (
 	"context"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // endpoint is a configured address, with its availability and the region that serves it.
 type endpoint struct {
 	address string
+	format  atomic.Pointer[cachedFormat] // nil if the server may have restarted since it was asked
 
 	mu                sync.Mutex
 	lastServingRegion string        // the region that last responded at this address

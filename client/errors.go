@@ -1,7 +1,7 @@
 package client
 
 import (
-	"fmt"
+	"strings"
 
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -69,7 +69,8 @@ type Problem = request.Problem
 type unknownOutcomeError struct{ err error }
 
 func (e *unknownOutcomeError) Error() string {
-	return fmt.Sprintf("the write may have happened: %v", e.err)
+	cause, _, _ := strings.Cut(e.err.Error(), ": Nothing was ") // that promise, and the advice after it, hold only for the last attempt
+	return "the write may have happened: " + cause
 }
 func (e *unknownOutcomeError) Unwrap() error        { return e.err }
 func (e *unknownOutcomeError) Is(target error) bool { return target == error(ErrUnknown) }

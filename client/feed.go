@@ -110,7 +110,7 @@ func (w *watchState) openFeed(ctx context.Context, e *endpoint, isLastEndpoint b
 	f.idleTimer = time.AfterFunc(timeout, f.cancel)
 	r := request.Changes(w.prefixes, w.lastEventID)
 	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
-	resp, err := r.Open(f.ctx, c.cfg.HTTP, e.address)
+	resp, err := r.Open(f.ctx, c.unpooled, e.address)
 	if err != nil {
 		err = e.recordNoResponse(ctx, time.Since(f.openedAt), err)
 	} else {

@@ -10,16 +10,25 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// checkFormatSupported asks the endpoint for its data format version, and returns an error if that is too old for the
-// request. The result is not cached, because a server behind a proxy can be downgraded without the client noticing.
-func (c *Client) checkFormatSupported(ctx context.Context, e *endpoint, r request.Request) (response request.Response, err error) {
-	if r.RequiredFormat() == 0 {
+// formatCacheTTL is how long an endpoint's format is cached. It is short because a proxy can hide a downgrade.
+const formatCacheTTL = time.Second
+
+// cachedFormat is the data format version that an endpoint has reported.
+type cachedFormat struct {
+	version format.Version
+	expires time.Time
+}
+
+// checkFormatSupported returns an error if the endpoint's data format version is too old for the request. It asks the
+// endpoint, unless the cached version suffices.
+func (e *endpoint) checkFormatSupported(ctx context.Context, via *http.Client, r request.Request) (response request.Response, err error) {
+	if f := e.format.Load(); r.RequiredFormat() == 0 || f != nil && f.version >= r.RequiredFormat() && time.Now().Before(f.expires) {
 		return response, nil
 	}
 	begun, health := time.Now(), request.Request{Method: http.MethodGet, Path: request.HealthPath}
 	attemptCtx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
-	resp, body, err := health.Send(attemptCtx, c.cfg.HTTP, e.address)
+	resp, body, err := health.Send(attemptCtx, via, e.address)
 	if err != nil {
 		return response, e.recordNoResponse(attemptCtx, time.Since(begun), err)
 	}
@@ -28,7 +37,9 @@ func (c *Client) checkFormatSupported(ctx context.Context, e *endpoint, r reques
 		response, _ = health.ParseResponse(resp, body)
 		return response, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
-	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.RequiredFormat() {
+	version := request.ParseFormat(resp.Header.Get(request.FormatHeader))
+	e.format.Store(&cachedFormat{version, begun.Add(formatCacheTTL)})
+	if version < r.RequiredFormat() {
 		return response, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
 			ErrOlderBuild, e.address, describeFormatFeatures(r.RequiredFormat()), health.Path, request.FormatHeader, r.RequiredFormat())
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
 // build is an address whose build a test changes, while the connections stay, as they do with a proxy.
@@ -77,12 +78,15 @@ func newCalls(ctx context.Context, s *client.Session) map[string]func() error {
 func TestFormat_AnOlderBuildIsSentNothingNew(t *testing.T) {
 	t.Parallel()
 	b := newBuild(t, false)
-	for name, call := range newCalls(t.Context(), session(t, b.url)) {
+	c := clientOf(t, client.Config{}, b.url)
+	s, _ := c.Session("")
+	for name, call := range newCalls(t.Context(), s) {
 		b.older.Store(false)
 		if err := call(); err != nil || b.written.Swap(0) != 1 {
 			t.Errorf("%s at a new build: %v", name, err)
 		}
 		b.older.Store(true)
+		c.Close() // a restart ends the connections
 		err := call()
 		if !errors.Is(err, client.ErrOlderBuild) || errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), b.url) {
 			t.Errorf("%s after it went back: %v", name, err)
@@ -91,6 +95,25 @@ func TestFormat_AnOlderBuildIsSentNothingNew(t *testing.T) {
 			t.Errorf("%s was sent to the older build", name)
 		}
 	}
+}
+
+func TestFormat_IsCachedForASecond(t *testing.T) {
+	t.Parallel()
+	b, begun := newBuild(t, false), time.Now()
+	s := session(t, b.url)
+	for range 50 {
+		mustBe(t, s.Delete(t.Context(), client.ClassTags, "a"), nil)
+	}
+	if asked, took := b.asked.Load(), time.Since(begun); asked > 2+int64(took.Seconds()) {
+		t.Errorf("asked for the format %d times in %v", asked, took)
+	}
+	b.older.Store(true)
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if !errors.Is(s.Delete(t.Context(), client.ClassTags, "a"), client.ErrOlderBuild) {
+			return "the client has not noticed the downgrade behind its open connection"
+		}
+		return ""
+	})
 }
 
 func TestFormat_TheNextAddressGetsTheWrite(t *testing.T) {

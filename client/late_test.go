@@ -102,7 +102,7 @@ func TestLateAttempt_ARefusedRepeatIsUnknown(t *testing.T) {
 		},
 	} {
 		s, deliver := delayFirstWrite(t, w)
-		if err := c.write(s); !errors.Is(err, c.reason) || !errors.Is(err, client.ErrUnknown) {
+		if err := c.write(s); !errors.Is(err, c.reason) || !errors.Is(err, client.ErrUnknown) || strings.Contains(err.Error(), "Nothing was") {
 			t.Errorf("%s: got %v, want %v and ErrUnknown", name, err, c.reason)
 		}
 		w.OK(t, "us", c.remedy[0], c.remedy[1], c.remedy[2])

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -60,6 +61,9 @@ func (s *Session) runCall(ctx context.Context, t *call, opts []Option) (request.
 	}
 	r.MinVector = s.Seen()
 	response, err := s.client.do(ctx, t)
+	if err == nil && r.IsRead() && !strings.HasPrefix(r.Path, "/handle/") {
+		s.shorten(r.MinVector, response.HeaderVector)
+	}
 	s.mergeVector(cmp.Or(response.HeaderVector, response.Vector))
 	if o.outcome != nil {
 		*o.outcome = Outcome{response.ETag, response.Value, response.Changed}
@@ -84,6 +88,18 @@ func (s *Session) mergeVector(vector string) {
 	defer s.mu.Unlock()
 	s.versionVector = s.versionVector.Clone()
 	s.versionVector.Join(shown)
+}
+
+// shorten replaces a long vector that is unchanged since a read sent it with the vector of the response. That implies
+// the one sent, and regions shorten it beyond 100 logs.
+func (s *Session) shorten(sent, received string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.versionVector) > 100 && s.versionVector.String() == sent {
+		if v, _ := crdt.ParseVector(received); len(v) > 0 {
+			s.versionVector = v
+		}
+	}
 }
 
 func (s *Session) read(ctx context.Context, r request.Request, into any) error {

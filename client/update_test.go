@@ -27,6 +27,7 @@ type tally struct {
 
 // contest has several clients add 1 to one profile, and counts what they observe.
 type contest struct {
+	progress                                        chan struct{} // receives a value for each update that ends, and has room for all
 	key                                             string
 	attempts, acknowledged, unknown, unknownApplied atomic.Int64
 	parents                                         sync.Map // for the id of each acknowledged write, the id of the write that it replaced
@@ -35,6 +36,7 @@ type contest struct {
 // start has each client make the given number of updates, at one of the addresses.
 func (c *contest) start(t *testing.T, updates int, addresses ...string) (wait func()) {
 	var running sync.WaitGroup
+	c.progress = make(chan struct{}, updaters*updates)
 	for i := range updaters {
 		s, err := clientOf(t, client.Config{Timeout: 2 * time.Minute}, addresses[i%len(addresses)]).Session("")
 		mustBe(t, err, nil)
@@ -42,6 +44,8 @@ func (c *contest) start(t *testing.T, updates int, addresses ...string) (wait fu
 			for n := range updates {
 				if err := c.addOne(t, s, i, n); err != nil {
 					t.Errorf("update %d of client %d: %v", n, i, err)
+				}
+				if c.progress <- struct{}{}; t.Failed() {
 					return
 				}
 			}
@@ -93,9 +97,9 @@ func decodeTally(t *testing.T, value json.RawMessage) (v tally) {
 func countExactly(t *testing.T, address string, updates, restarts int, restart func()) {
 	c, begun, want := &contest{key: rand.Text()}, time.Now(), updaters*updates
 	wait := c.start(t, updates, address)
-	for n := range restarts {
-		for c.acknowledged.Load() < int64((n+1)*want/(restarts+2)) && !t.Failed() {
-			time.Sleep(time.Millisecond)
+	for range restarts {
+		for i := 0; i < want/(restarts+2) && !t.Failed(); i++ {
+			<-c.progress
 		}
 		restart()
 	}
