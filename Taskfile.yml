@@ -339,6 +339,14 @@ tasks:
       - go run ./local/postgres/ensure
       - go test -tags migrate -count 1 -timeout 30m -v ./local/records/migratetest {{.CLI_ARGS}}
 
+  test:clients:
+    desc: Play the same faults with the Go, TypeScript and Python clients, install their packages, and test examples/social in three regions
+    deps: [build]
+    cmds:
+      - '"{{.BIN}}/pangea" postgres'
+      - PANGEA_BIN="{{.BIN}}/pangea" .ci/clients slow
+      - PANGEA_BIN="{{.BIN}}/pangea" go test -tags clients -count 1 -timeout 20m ./clients/conformance {{.CLI_ARGS}}
+
   test:overload:
     desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
     deps: [build]
@@ -407,7 +415,7 @@ tasks:
       - task: test
 
   lint:
-    desc: Check format, go vet and staticcheck
+    desc: Check the format, and run the linters and type checkers of all languages
     cmds: [.ci/lint]
 
   fmt:

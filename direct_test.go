@@ -15,8 +15,8 @@ import (
 // reach regions. Only the client for applications goes by it.
 func TestRequestsWithinPangeaAreDirect(t *testing.T) {
 	files := 0
-	err := filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
-		if slices.Contains([]string{"client", ".pangea", "internal/testkit"}, path) || filepath.Base(path) == "node_modules" {
+	err := filepath.WalkDir(".", func(path string, entry fs.DirEntry, err error) error {
+		if slices.Contains([]string{"client", "internal/testkit"}, path) || err == nil && isToolFolder(entry) {
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

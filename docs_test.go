@@ -62,6 +62,13 @@ func sections(page string) (anchors []string) {
 	return anchors
 }
 
+// isToolFolder reports whether entry is a folder of installed packages, caches or build output. Other checks may be
+// changing such a folder while these tests run.
+func isToolFolder(entry fs.DirEntry) bool {
+	name := entry.Name()
+	return entry.IsDir() && (name != "." && name[0] == '.' || slices.Contains([]string{"node_modules", "venv", "__pycache__", "dist"}, name))
+}
+
 // files are the texts of all files whose names end so, but for what tools have left.
 func files(t *testing.T, ending string) map[string]string {
 	t.Helper()
@@ -70,7 +77,7 @@ func files(t *testing.T, ending string) map[string]string {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && (len(path) > 1 && strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules"):
+		case isToolFolder(entry):
 			return filepath.SkipDir
 		case entry.IsDir() || !strings.HasSuffix(path, ending):
 			return nil
