@@ -1,0 +1,242 @@
+"""Retries and failover, as docs/client-rules.md prescribes them."""
+
+import math
+import random
+import re
+import time
+from contextlib import AsyncExitStack
+from dataclasses import dataclass, field, replace
+
+import httpx
+
+from ._types import Attempt
+from ._vector import Vector
+from ._wire import Reply, Request, parse_reply
+from ._world import Endpoint, World
+from .errors import OlderBuildError, PangeaError, ProblemError, UnreachableError, _problem, _unknown
+
+_READ_TIMEOUT = 2.0
+_CLAIM_TIMEOUT = 3.0
+_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)
+_TRY_NEXT = {"other-region", "not-ready", "no-region-ready", "not-caught-up"}
+_TRY_EACH_ONCE = {"rights-away", "index-building", "no-index", "trimmed"}
+
+
+@dataclass
+class Scope:
+    """What all calls of a session have in common."""
+
+    world: World
+    vector: Vector
+    timeout: float
+    trace: dict[str, str] = field(default_factory=dict)
+
+    def deadline(self) -> float:
+        return time.monotonic() + self.timeout
+
+    async def call(self, request: Request, deadline: float | None = None) -> Reply:
+        return await Call(self, request, deadline or self.deadline()).run()
+
+
+def is_ambiguous(error: ProblemError) -> bool:
+    """Report whether the request may have been written. A problem without a name comes from a proxy."""
+    if error.name:
+        return error.status >= 500 and error.status != 503
+    return error.status >= 500 or error.status < 400 or error.status == 408
+
+
+def _weight(error: PangeaError) -> int:
+    """Rank the failures of a call by how much they tell the application."""
+    if not isinstance(error, ProblemError) or error.name == "pinned":
+        return 0
+    if error.name in _TRY_EACH_ONCE or error.name == "absent":
+        return 3
+    return 2 if error.name in ("not-caught-up", "not-acknowledged") else 1
+
+
+class Call:
+    """The attempts of one request."""
+
+    def __init__(self, scope: Scope, request: Request, deadline: float) -> None:
+        self.scope, self.world, self.request, self.deadline = scope, scope.world, request, deadline
+        self.home = request.region or self.world.home_of(request.keys)
+        self.key = request.chosen_key, request.region  # A batch has one request for each home.
+        self.in_doubt = False  # an attempt may have been written
+        self.bound: Endpoint | None = None  # the only address that may be tried
+        self.only_region = ""
+        self.tried: set[Endpoint] = set()  # in this round
+        self.last_round = False
+        self.excluded: set[Endpoint] = set()
+        self.claim_timeout = _CLAIM_TIMEOUT
+        self.retry_after = 0.0
+        self.refusal_time = 0.0  # how long the last refusal took
+        self.error: PangeaError = UnreachableError("No suitable address responded in time.")
+
+    async def run(self) -> Reply:
+        async with AsyncExitStack() as stack:
+            if self.request.chosen_key:
+                try:
+                    await stack.enter_async_context(self.world.turn(self.key, self.deadline))
+                except UnreachableError as error:
+                    raise _unknown(error) from error
+                if earlier := self.world.written_at.get(self.key):
+                    self.only_region = earlier[1]
+                    self._doubt(earlier[0])
+            try:
+                return await self._rounds()
+            except PangeaError as error:
+                if self.in_doubt and not self._settles(error):
+                    raise _unknown(error) from error
+                raise
+
+    def _settles(self, error: PangeaError) -> bool:
+        name = error.name if isinstance(error, ProblemError) else ""
+        if name in ("taken", "absent"):
+            return self.request.path.startswith("/handle/")
+        return name in ("not-acknowledged", "idempotency-key-reused")
+
+    def _remaining(self) -> float:
+        return self.deadline - time.monotonic()
+
+    async def _candidates(self) -> list[Endpoint]:
+        endpoints = self.world.endpoints
+        if self.bound:
+            endpoints = [self.bound]
+        elif self.home:
+            there = await self.world.endpoints_in(self.home, self.deadline)
+            if self.request.stream:
+                endpoints = there + [endpoint for endpoint in endpoints if endpoint not in there]
+            elif there or self.request.strict:
+                endpoints = there
+        return sorted((endpoint for endpoint in endpoints if endpoint not in self.excluded), key=Endpoint.failing)
+
+    async def _rounds(self) -> Reply:
+        backoff = 0.05
+        while (candidates := await self._candidates()) and self._remaining() > 0:
+            if untried := [endpoint for endpoint in candidates if endpoint not in self.tried]:
+                self.tried.add(untried[0])
+                if reply := await self._attempt(untried[0], last=len(untried) == 1):
+                    return reply
+                continue
+            pause = max(self.retry_after, random.uniform(backoff / 2, backoff))
+            # A round that the deadline cuts short would turn a clear refusal into an unknown outcome.
+            if self.last_round or pause + self.refusal_time * len(candidates) + 0.05 > self._remaining():
+                break
+            await self.world.transport.sleep(pause)
+            self.tried, backoff, self.retry_after = set(), min(backoff * 2, 1.0), 0.0
+        raise self.error
+
+    async def _attempt(self, endpoint: Endpoint, last: bool) -> Reply | None:
+        """Return the reply, return None to try again, or raise the error that ends the call."""
+        try:
+            await self._prepare(endpoint)
+        except (UnreachableError, OlderBuildError) as error:
+            if isinstance(error, OlderBuildError):
+                self.excluded.add(endpoint)
+            self._failed(error)
+            return None
+        began, seen = time.monotonic(), str(self.scope.vector)
+        try:
+            response = await self._send(endpoint, seen, last)
+            reply = parse_reply(self.request, response)
+        except httpx.RequestError as error:
+            if not isinstance(error, _NOT_SENT):
+                self._doubt(endpoint)
+            if isinstance(error, httpx.ReadTimeout):
+                self.claim_timeout *= 2
+            self._failed(UnreachableError(f"{endpoint.address} did not respond: {error!r}"))
+            return None
+        except ProblemError as error:
+            self.refusal_time = time.monotonic() - began
+            self._failed(error)
+            return await self._refused(endpoint, error, response)
+        except BaseException:  # A cancelled write may still arrive.
+            self._doubt(endpoint)
+            raise
+        self._remember(endpoint)
+        for line in reply.lines if self.request.lines else ():
+            self.scope.vector.merge(line.get("version_vector", ""))
+        return replace(reply, in_doubt=self.in_doubt)
+
+    async def _prepare(self, endpoint: Endpoint) -> None:
+        await self.world.check(endpoint, self.deadline, max_age=1.0 if self.request.write else math.inf)
+        if self.request.write and not self.request.anywhere and not self.bound:
+            self.only_region = "" if endpoint.router else endpoint.region
+            if endpoint.router and self.request.chosen_key:
+                ready = await self.world.probe(endpoint, "/readyz", self.deadline)
+                self.only_region = ready.get("X-Served-By", endpoint.region)
+
+    async def _send(self, endpoint: Endpoint, seen: str, last: bool) -> httpx.Response:
+        request, timeout = self.request, self._remaining()
+        if request.anywhere:
+            timeout = min(timeout, self.claim_timeout)
+        elif not request.write and not last:
+            timeout = min(timeout, _READ_TIMEOUT)
+        headers = request.headers | self.scope.trace | {"X-Min-Version-Vector": seen, "X-Only-Region": self.only_region}
+        request = replace(request, headers={name: value for name, value in headers.items() if value})
+        route = re.split("[/?]", request.path)[1]
+        began, status, region = time.monotonic(), None, endpoint.region
+        try:
+            response = await self.world.send(endpoint, request, timeout)
+            status, region = response.status_code, response.headers.get("X-Served-By", region)
+            covers = response.is_success and not request.write and route != "handle"
+            self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
+            return response
+        finally:
+            if observe := self.world.options.get("observe"):
+                observe(Attempt(endpoint.address, region, request.method, route, status, time.monotonic() - began))
+
+    def _remember(self, endpoint: Endpoint) -> None:
+        if self.request.chosen_key:
+            self.world.remember(self.key, endpoint, self.only_region)
+
+    def _doubt(self, endpoint: Endpoint) -> None:
+        """Note that a write may have been made at this address."""
+        if not self.request.write:
+            return
+        self.in_doubt = True
+        self._remember(endpoint)
+        if not self.request.anywhere:
+            self.bound = endpoint
+            if not self.only_region:  # A router could send the retry to a region that lacks the idempotency key.
+                self.excluded.add(endpoint)
+
+    def _failed(self, error: PangeaError) -> None:
+        self.error = max(error, self.error, key=_weight)
+
+    async def _refused(self, endpoint: Endpoint, error: ProblemError, response: httpx.Response) -> Reply | None:
+        request, name = self.request, error.name
+        if (seconds := response.headers.get("Retry-After", "")).isdecimal():
+            self.retry_after = float(seconds)
+        if name in ("not-ready", "no-region-ready"):
+            endpoint.failed_at = time.monotonic()
+        if is_ambiguous(error) or response.headers.get("X-Repeated") == "true":
+            self._doubt(endpoint)
+
+        if name == "taken" and self.in_doubt and (error.line, error.body.get("claimant")) in request.claimants.items():
+            return self._written_earlier(error, response)
+        if name == "not-acknowledged" and not request.claimants:
+            raise error
+        if name == "pinned":
+            self.home = error.body.get("home", "")
+            self.world.pin(error.body.get("prefix", ""), self.home)
+            self.excluded.add(endpoint)
+            if not await self.world.endpoints_in(self.home, self.deadline):
+                raise error
+        elif name in _TRY_EACH_ONCE or (name == "absent" and request.path.startswith("/erasures/")):
+            self.last_round = True
+        elif name not in _TRY_NEXT and error.status != 429 and not is_ambiguous(error):
+            if error.status != 503:
+                raise error
+            if request.conditional:  # End the round, since the next region could accept the condition too.
+                self.tried.update(self.world.endpoints)
+        return None
+
+    def _written_earlier(self, error: ProblemError, response: httpx.Response) -> Reply:
+        """Settle an atomic batch whose retry has found its own claim."""
+        vector = error.body.get("version_vector", "")
+        self.scope.vector.merge(vector)
+        if self.request.headers["X-Ack"] == "all":
+            detail = "The batch was written, but some regions may not have stored it."
+            raise _problem({"type": "not-acknowledged", "status": 504, "detail": detail})
+        return Reply(response, {}, [{"repeated": True, "version_vector": vector}] * self.request.lines)

@@ -1,0 +1,358 @@
+"""Every call, written once. The blocking session wraps these methods."""
+
+import builtins
+import random
+import time
+from collections.abc import AsyncGenerator, Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+from urllib.parse import quote
+
+from typing_extensions import Self, Unpack
+
+from . import _streams, _types, _wire
+from ._batch import Batch, send_atomic, send_lines
+from ._call import Scope
+from ._types import Ack, Change, Conflict, Erasure, Expiry, Json, Kind, Matched, Record, TagQuery, WriteOptions
+from ._wire import Request, encode, path_of, query_string, segment, write_request
+from .errors import (
+    ConditionError,
+    NotAcknowledgedError,
+    NotFoundError,
+    PangeaError,
+    ProblemError,
+    UnreachableError,
+    _unknown,
+)
+
+_MAX_EDIT_BYTES = 256 << 10
+_EDIT_PART_CHARS = 40_000  # A character takes up to six bytes in JSON.
+_MAX_TEXT_CHARS = 1_000_000
+
+
+class BaseSession:
+    """The methods of a session that send nothing."""
+
+    def __init__(self, scope: Scope) -> None:
+        self._scope = scope
+
+    @property
+    def seen(self) -> str:
+        """The version vector of all that the session has read and written."""
+        return str(self._scope.vector)
+
+    @property
+    def cookie(self) -> str:
+        """The version vector, encoded for a cookie. Pass it to `Client.session` in the user's next request."""
+        return quote(self.seen, safe="")
+
+    def reset(self) -> None:
+        """Forget what the session has seen, so that reads may return older data."""
+        self._scope.vector.clear()
+
+    def with_timeout(self, seconds: float) -> Self:
+        """Return a view of this session whose calls have another timeout."""
+        return type(self)(replace(self._scope, timeout=seconds))
+
+    def with_trace(self, traceparent: str | None, tracestate: str | None = None) -> Self:
+        """Return a view of this session that sends W3C trace headers. Values that HTTP forbids are left out."""
+        given = {"traceparent": traceparent, "tracestate": tracestate}
+        trace = {name: text.strip() for name, text in given.items() if text and text.isascii() and text.isprintable()}
+        return type(self)(replace(self._scope, trace=trace))
+
+
+class AsyncSession(BaseSession):
+    """One user's view of the data, which never goes back in time in any region."""
+
+    async def _read(self, kind: Kind, key: str, query: str = "", etag: str = "") -> Record:
+        request = Request("GET", f"{path_of(kind)}/{segment(key)}{query}", keys=[] if kind == "handle" else [key])
+        if etag:
+            request.headers["If-None-Match"] = '"' + _wire.check_header("etag", etag).strip('"') + '"'
+        return (await self._scope.call(request)).record(key)
+
+    async def _write(self, method: str, kind: Kind, key: str, verb: str, body: Any, options: WriteOptions) -> Record:
+        content = b"" if method == "DELETE" or verb == "/expire" else encode(body)
+        request = write_request(
+            method, f"{path_of(kind)}/{segment(key)}{verb}", content, options, self._scope.world.ack
+        )
+        request.keys = [] if kind == "handle" else [key]
+        if kind == "tags":
+            request.headers["Prefer"] = "return=minimal"
+        return (await self._scope.call(request)).record(key)
+
+    async def get(self, kind: Kind, key: str, *, etag: str = "") -> Record | None:
+        """Read a record with its entity tag and expiry. Raise NotModifiedError if it still has `etag`."""
+        with suppress(NotFoundError):
+            return await self._read(kind, key, etag=etag)
+        return None
+
+    async def profile(self, key: str, default: Any = None) -> Any:
+        """Return the value of a profile, or `default` if it is absent."""
+        return record.value if (record := await self.get("profile", key)) else default
+
+    async def put_profile(self, key: str, value: Any, **options: Unpack[WriteOptions]) -> Record:
+        """Replace a profile with any JSON value."""
+        return await self._write("PUT", "profile", key, "", value, options)
+
+    async def update(
+        self, key: str, change: Callable[[Any], Any], *, expires: Expiry | None = None, ack: Ack | None = None
+    ) -> Record:
+        """Replace a profile with `change(value)`, where the value is None if the profile is absent.
+
+        If another write comes first, `change` is called again, so it must have no side effects.
+        """
+        deadline, backoff = self._scope.deadline(), 0.004
+        while True:
+            began = time.monotonic()
+            current = await self.with_timeout(deadline - began).get("profile", key)
+            value = change(current.value if current else None)
+            options: WriteOptions = {"if_match": current.etag} if current else {"if_absent": True}
+            options.update({"expires": expires, "ack": ack})
+            try:
+                return await self.with_timeout(deadline - time.monotonic()).put_profile(key, value, **options)
+            except ConditionError:
+                backoff, now = min(backoff * 2, 0.128), time.monotonic()
+                if now + backoff + (now - began) > deadline:
+                    raise
+            await self._scope.world.transport.sleep(random.uniform(0, backoff))
+
+    async def prefs(self, key: str) -> dict[str, Any] | None:
+        """Return the fields of prefs, or None if the record is absent."""
+        return record.value if (record := await self.get("prefs", key)) else None
+
+    async def patch_prefs(self, key: str, fields: Mapping[str, Any], **options: Unpack[WriteOptions]) -> Record:
+        """Set the given fields. None removes a field."""
+        return await self._write("PATCH", "prefs", key, "", dict(fields), options)
+
+    async def counter(self, key: str) -> int:
+        """Return the value of a counter, which starts at 0."""
+        return int((await self._read("counter", key)).value)
+
+    async def add(self, key: str, by: int = 1, **options: Unpack[WriteOptions]) -> int:
+        """Add a positive or negative number to a counter, and return the new value."""
+        if by == 0 and not options:
+            return await self.counter(key)
+        verb = "/decr" if by < 0 else "/incr"
+        return int((await self._write("POST", "counter", key, verb, {"by": abs(by)}, options)).value)
+
+    async def tags(self, key: str) -> builtins.list[str]:
+        """Return a whole set, sorted."""
+        return list((await self._read("tags", key)).value)
+
+    async def query_tags(self, key: str, **query: Unpack[TagQuery]) -> Record:
+        """Read a part of a set, with the `size` of the whole and the cursor `next`."""
+        if "has" in query:  # Many tags would not fit in a URL.
+            return (await self.read(("tags", key), tags={key: query}))[0] or Record(key, [], size=0)
+        return await self._read("tags", key, query_string(_wire.tag_members(query)))
+
+    async def add_tag(self, key: str, tag: str, **options: Unpack[WriteOptions]) -> bool:
+        """Add a tag to a set, and report whether it was new in this region."""
+        return bool((await self._write("POST", "tags", key, "/add", {"tag": tag}, options)).changed)
+
+    async def remove_tag(self, key: str, tag: str, **options: Unpack[WriteOptions]) -> bool:
+        """Remove a tag from a set, and report whether it was a member in this region."""
+        return bool((await self._write("POST", "tags", key, "/remove", {"tag": tag}, options)).changed)
+
+    async def text(self, key: str) -> Record:
+        """Read a text. Pass its `version` to `splice` as `seen`."""
+        return await self._read("text", key)
+
+    async def splice(
+        self,
+        key: str,
+        *,
+        at: int | None = None,
+        delete: int = 0,
+        insert: str = "",
+        seen: str | None = None,
+        **options: Unpack[WriteOptions],
+    ) -> Record:
+        """Replace `delete` characters at `at`, by default the end. Positions refer to the version `seen`."""
+        edit = _wire.edit_members(at, delete, insert, seen)
+        if len(encode(edit)) > _MAX_EDIT_BYTES:
+            return await self._splice_in_parts(key, edit, options)
+        return await self._write("POST", "text", key, "/splice", edit, options)
+
+    async def _splice_in_parts(self, key: str, edit: Json, options: WriteOptions) -> Record:
+        """Send the last part first, since each part goes in front of the one before."""
+        record, insert, chosen = await self.text(key), edit["insert"], options.get("idempotency_key")
+        if len(record.value) + len(insert) - edit["delete"] > _MAX_TEXT_CHARS:
+            raise ValueError(f"A text has at most {_MAX_TEXT_CHARS:,} characters.")
+        if chosen and "seen" not in edit:
+            raise ValueError(
+                "An edit of over 256 KiB with an idempotency key needs `seen`, so that it can be repeated."
+            )
+        edit.setdefault("seen", record.version)
+        for n, start in enumerate(reversed(range(0, len(insert), _EDIT_PART_CHARS))):
+            part = edit | {"insert": insert[start : start + _EDIT_PART_CHARS]}
+            try:
+                record = await self._write("POST", "text", key, "/splice", part, options)
+            except NotAcknowledgedError:
+                if start == 0:  # The acknowledgement of the final part covers the others.
+                    raise
+            except PangeaError as error:
+                if n > 0:
+                    raise _unknown(error) from error
+                raise
+            edit["delete"] = 0
+            options.update({"if_absent": False, "idempotency_key": chosen and f"{chosen}/{n + 1}"})
+        return record
+
+    async def handle(self, name: str, *, nearby: bool = False) -> str | None:
+        """Return the claimant of a handle, or None. With `nearby`, read the local copy instead of asking the owner."""
+        with suppress(NotFoundError):
+            return str((await self._read("handle", name, "?consistency=eventual" if nearby else "")).value)
+        return None
+
+    async def claim(self, name: str, claimant: str, **options: Unpack[WriteOptions]) -> None:
+        """Claim a name that is unique across regions. Raise TakenError if another claimant holds it."""
+        await self._write("PUT", "handle", name, "", {"claimant": claimant}, options)
+
+    async def release(self, name: str, claimant: str, **options: Unpack[WriteOptions]) -> None:
+        """Release a handle. Raise NotFoundError if it is free, and TakenError if another claimant holds it."""
+        await self._write("DELETE", "handle", name, query_string({"claimant": claimant}), None, options)
+
+    async def stock(self, key: str) -> Record:
+        """Read a stock. Its `value` is the number of units left in the world."""
+        return await self._read("stock", key)
+
+    async def add_stock(self, key: str, units: int = 1, **options: Unpack[WriteOptions]) -> Record:
+        """Put units on sale."""
+        return await self._write("POST", "stock", key, "/add", {"by": units}, options)
+
+    async def take_stock(self, key: str, units: int = 1, **options: Unpack[WriteOptions]) -> Record:
+        """Take all the units or none. Raise SoldOutError if too few are left."""
+        return await self._write("POST", "stock", key, "/take", {"by": units}, options)
+
+    async def delete(self, kind: Kind, key: str, **options: Unpack[WriteOptions]) -> None:
+        """Delete a record, if it exists. Handles and stock cannot be deleted."""
+        await self._write("DELETE", kind, key, "", None, options)
+
+    async def expire(self, kind: Kind, key: str, when: Expiry, **options: Unpack[WriteOptions]) -> Record:
+        """Set only the expiry of a record. Raise NotFoundError if it is absent."""
+        return await self._write("POST", kind, key, "/expire", None, {**options, "expires": when})
+
+    async def batch(self, batch: Batch, **options: Unpack[WriteOptions]) -> builtins.list[Record]:
+        """Make independent writes in one request. Check the `error` of each result."""
+        request = write_request("POST", "/batch", b"", options, self._scope.world.ack)
+        return await send_lines(self._scope, request, list(batch._lines))
+
+    async def atomic(self, batch: Batch, **options: Unpack[WriteOptions]) -> builtins.list[Record]:
+        """Make all the writes or none. The claimant of a handle must be unique to this call."""
+        return await send_atomic(self._scope, list(batch._lines), options)
+
+    async def read(
+        self, *records: tuple[Kind, str], tags: Mapping[str, TagQuery] | None = None
+    ) -> builtins.list[Record | None]:
+        """Read up to 1,000 records from one snapshot. `tags` selects parts of sets, by key."""
+        parts = {("tags", key): _wire.tag_members(query) for key, query in (tags or {}).items()}
+        lines = [{"class": kind, "key": key} | parts.get((kind, key), {}) for kind, key in records]
+        results = await send_lines(self._scope, Request("POST", "/read"), lines)
+        for result in results:
+            if result.error and not isinstance(result.error, NotFoundError):
+                raise result.error
+        return [None if result.error else result for result in results]
+
+    def list(
+        self,
+        kind: Kind,
+        prefix: str = "",
+        *,
+        after: str | None = None,
+        descending: bool = False,
+        limit: int | None = None,
+        page_size: int = 100,
+        max_tags: int | None = None,
+    ) -> AsyncGenerator[Record, None]:
+        """Iterate over the records under a prefix, in the order of their keys."""
+        parameters = {"prefix": prefix, "after": after, "order": "desc" if descending else None, "tags": max_tags}
+        return _streams.records(self._scope, path_of(kind), parameters, limit, page_size)
+
+    def query(
+        self,
+        index: str,
+        *equal: str | float,
+        start: str | float | None = None,
+        stop: str | float | None = None,
+        descending: bool = False,
+        limit: int | None = None,
+        page_size: int = 100,
+    ) -> AsyncGenerator[Record, None]:
+        """Iterate over an index. `equal` fixes the leading fields; the next is at least `start`, and below `stop`."""
+        parameters = _wire.index_range(equal, start, stop) | {"order": "desc" if descending else None}
+        return _streams.records(self._scope, f"/index/{segment(index)}", parameters, limit, page_size)
+
+    async def query_page(
+        self,
+        index: str,
+        *equal: str | float,
+        start: str | float | None = None,
+        stop: str | float | None = None,
+        descending: bool = False,
+        limit: int = 100,
+        after: str | None = None,
+    ) -> tuple[builtins.list[Record], str | None]:
+        """Return one page of `query`, and the cursor to pass as `after`. Only the last page has no cursor."""
+        region, _, cursor = (after or "").rpartition("~")
+        paging = {"order": "desc" if descending else None, "limit": limit, "after": cursor}
+        parameters = _wire.index_range(equal, start, stop) | paging
+        page, _ = await _streams.read_page(self._scope, f"/index/{segment(index)}", parameters, region)
+        _streams.check_complete(page)
+        return _streams.items(page), f"{page.get('next_region', '')}~{page['next']}" if page.get("next") else None
+
+    async def count(
+        self, index: str, *equal: str | float, start: str | float | None = None, stop: str | float | None = None
+    ) -> int:
+        """Count the records that `query` would find."""
+        parameters = _wire.index_range(equal, start, stop) | {"count": "true"}
+        page, _ = await _streams.read_page(self._scope, f"/index/{segment(index)}", parameters)
+        _streams.check_complete(page)
+        return int(page["count"])
+
+    def watch(self, *prefixes: str, after: str | None = None) -> AsyncGenerator[Change, None]:
+        """Follow the changes under the prefixes, across failures. `after` is the `version` of an earlier change."""
+        return _streams.changes(self._scope, list(prefixes), _wire.check_header("after", after) if after else "")
+
+    async def conflicts(
+        self, kind: Kind | None = None, *, key: str = "", prefix: str = "", before: str = ""
+    ) -> AsyncGenerator[Conflict, None]:
+        """Iterate over the writes that the responding region has lost, newest first."""
+        region = ""
+        while True:
+            query = query_string({"class": kind, "key": key, "prefix": prefix, "before": before})
+            reply = await self._scope.call(Request("GET", f"/conflicts{query}", keys=[key or prefix], region=region))
+            page, region = reply.body["conflicts"], reply.response.headers.get("X-Served-By", "")
+            for item in page:
+                yield _types.parse_conflict(item)
+            if not (before := reply.body.get("next") or (page[-1]["id"] if page else "")):
+                return
+
+    async def preview_erasure(self, *, prefixes: Sequence[str] = (), keys: Sequence[str] = ()) -> Matched:
+        """Count what `erase` would cover, and erase nothing."""
+        reply = await self._scope.call(_wire.erasure_request("/erasures/preview", prefixes, keys))
+        return Matched(**_types.known_fields(Matched, reply.body["matched"]))
+
+    async def erase(self, *, prefixes: Sequence[str] = (), keys: Sequence[str] = (), ack: Ack | None = None) -> str:
+        """Start to erase records from all regions and logs, and return the id of the erasure."""
+        request = replace(_wire.erasure_request("/erasures", prefixes, keys), write=True, anywhere=True)
+        request.headers["X-Ack"] = ack or ("all" if self._scope.world.ack == "all" else "peer")
+        return str((await self._scope.call(request)).body["id"])
+
+    async def erasure(self, id: str) -> Erasure:
+        """Return the progress of an erasure."""
+        return _types.parse_erasure((await self._scope.call(Request("GET", f"/erasures/{segment(id)}"))).body)
+
+    async def watch_erasure(self, id: str) -> AsyncGenerator[Erasure, None]:
+        """Yield the progress of an erasure whenever it changes, until it is done. Outages do not end the loop."""
+        last = None
+        while True:
+            try:
+                if (now := await self.erasure(id)) != last:
+                    yield (last := now)
+                if now.done:
+                    return
+            except (UnreachableError, ProblemError) as error:
+                if isinstance(error, ProblemError) and error.status < 500:
+                    raise
+            await self._scope.world.transport.sleep(1)

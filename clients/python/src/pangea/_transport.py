@@ -1,0 +1,127 @@
+"""The only code that differs between the blocking client and the asyncio client.
+
+All calls are coroutines that wait only through a transport. BlockingTransport blocks instead of suspending,
+so with it a coroutine finishes in one step, in the caller's thread and without an event loop.
+"""
+
+import asyncio
+import contextlib
+import queue
+import ssl
+import time
+from collections.abc import AsyncIterator
+
+import anyio
+import httpx
+
+_CONNECT_TIMEOUT = 2.0
+_FEED_TIMEOUT = 15.0
+
+
+def _set_timeout(request: httpx.Request, seconds: float) -> None:
+    # Connecting must time out first, since only then is the request known not to have been sent.
+    connect = min(_CONNECT_TIMEOUT, seconds / 2)
+    request.extensions["timeout"] = httpx.Timeout(seconds, connect=connect).as_dict()
+
+
+class BlockingTransport:
+    """The connections to one address. Feeds and health checks are not `pooled`, so they never wait for calls."""
+
+    def __init__(self, tls: ssl.SSLContext, size: int) -> None:
+        # A shared pool of httpx can mistake a connection that another thread has just used for a broken one,
+        # and close it. So each thread borrows a pool of its own, which has one connection.
+        self._calls = [httpx.HTTPTransport(tls) for _ in range(size)]
+        self._idle: queue.LifoQueue[httpx.HTTPTransport] = queue.LifoQueue()
+        for connection in self._calls:
+            self._idle.put(connection)
+        self._health = httpx.HTTPTransport(tls)
+        self._feeds = httpx.HTTPTransport(tls, limits=httpx.Limits(max_connections=None, max_keepalive_connections=0))
+
+    async def send(self, request: httpx.Request, timeout: float, pooled: bool, stream: bool) -> httpx.Response:
+        deadline = time.monotonic() + timeout
+        if not pooled:
+            return self._exchange(self._feeds if stream else self._health, request, deadline, stream)
+        try:
+            connection = self._idle.get(timeout=timeout / 2)
+        except queue.Empty:
+            raise httpx.PoolTimeout("all connections are in use") from None
+        try:
+            return self._exchange(connection, request, deadline, stream)
+        finally:
+            self._idle.put(connection)
+
+    @staticmethod
+    def _exchange(pool: httpx.HTTPTransport, request: httpx.Request, deadline: float, stream: bool) -> httpx.Response:
+        _set_timeout(request, max(deadline - time.monotonic(), 0.001))
+        response = pool.handle_request(request)
+        if stream and response.is_success:
+            request.extensions["timeout"]["read"] = _FEED_TIMEOUT
+            return response
+        body = bytearray()
+        request.extensions["timeout"]["read"] = max(deadline - time.monotonic(), 0.001)
+        try:
+            for chunk in response.iter_raw():
+                if body and time.monotonic() > deadline:
+                    raise httpx.ReadTimeout("timed out")
+                body += chunk
+        finally:
+            response.close()
+        return httpx.Response(response.status_code, headers=response.headers, content=bytes(body))
+
+    async def close(self) -> None:
+        for pool in (*self._calls, self._health, self._feeds):
+            pool.close()
+
+    @staticmethod
+    @contextlib.asynccontextmanager
+    async def chunks(response: httpx.Response) -> AsyncIterator[AsyncIterator[bytes]]:
+        async def read() -> AsyncIterator[bytes]:
+            for chunk in response.iter_bytes():
+                yield chunk
+
+        with contextlib.closing(response):
+            yield read()
+
+    @staticmethod
+    async def sleep(seconds: float) -> None:
+        time.sleep(seconds)
+
+
+class AsyncTransport:
+    """The counterpart of BlockingTransport for asyncio."""
+
+    def __init__(self, tls: ssl.SSLContext, size: int) -> None:
+        self._calls = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=size))
+        self._feeds = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=None))
+        self._slots = asyncio.Semaphore(size)  # The queue of httpx takes quadratic time in the waiting requests.
+
+    async def send(self, request: httpx.Request, timeout: float, pooled: bool, stream: bool) -> httpx.Response:
+        _set_timeout(request, timeout)
+        failure: type[httpx.TimeoutException] = httpx.PoolTimeout
+        with anyio.move_on_after(timeout):
+            async with self._slots if pooled else contextlib.nullcontext():
+                failure = httpx.ReadTimeout
+                response = await (self._calls if pooled else self._feeds).handle_async_request(request)
+                if stream and response.is_success:
+                    request.extensions["timeout"]["read"] = _FEED_TIMEOUT
+                else:
+                    await response.aread()
+                return response
+        raise failure("timed out")
+
+    async def close(self) -> None:
+        await self._calls.aclose()
+        await self._feeds.aclose()
+
+    @staticmethod
+    @contextlib.asynccontextmanager
+    async def chunks(response: httpx.Response) -> AsyncIterator[AsyncIterator[bytes]]:
+        async with contextlib.aclosing(response):
+            yield response.aiter_bytes()
+
+    @staticmethod
+    async def sleep(seconds: float) -> None:
+        await asyncio.sleep(seconds)
+
+
+Transport = BlockingTransport | AsyncTransport
