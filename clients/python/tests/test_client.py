@@ -122,12 +122,14 @@ def test_tasks_share_connections_that_a_feed_does_not_use(pangea_sandbox):
         (lambda db: db.put_profile("n", 1, if_match=None), "if_match must"),
         (lambda db: db.put_profile("n", float("nan")), "JSON"),
         (lambda db: db.delete("profiles", "n"), "Use one of"),
+        (lambda db: db.update("n", lambda old: None), "must return"),
+        (lambda db: db.add("n", expires=1_800_000_000), "seconds from now"),
         (lambda db: db.count("top", None), "strings and numbers"),
         (lambda db: pangea.Client("localhost:8081"), "must be a URL"),
         (lambda db: pangea.Client("http://db.invalid", token="secret"), "unencrypted"),
     ],
 )
-def test_invalid_arguments_are_refused_before_any_request(db, call, message):
+def test_invalid_arguments_are_refused(db, call, message):
     with pytest.raises((ValueError, TypeError), match=message):
         call(db)
 

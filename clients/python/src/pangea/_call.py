@@ -149,7 +149,12 @@ class Call:
         except ProblemError as error:
             self.refusal_time = time.monotonic() - began
             self._failed(error)
-            return await self._refused(endpoint, error, response)
+            try:
+                return await self._refused(endpoint, error, response)
+            except ProblemError:
+                # Only a refusal that ends the call is merged. Otherwise a session could need both sides of a partition.
+                self.scope.vector.merge(response.headers.get("X-Version-Vector", ""))
+                raise
         except BaseException:  # A cancelled write may still arrive.
             self._doubt(endpoint)
             raise
@@ -179,8 +184,9 @@ class Call:
         try:
             response = await self.world.send(endpoint, request, timeout)
             status, region = response.status_code, response.headers.get("X-Served-By", region)
-            covers = response.is_success and not request.write and route != "handle"
-            self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
+            if response.is_success:
+                covers = not request.write and route != "handle"
+                self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
             return response
         finally:
             if observe := self.world.options.get("observe"):

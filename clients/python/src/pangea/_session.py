@@ -107,6 +107,8 @@ class AsyncSession(BaseSession):
             began = time.monotonic()
             current = await self.with_timeout(deadline - began).get("profile", key)
             value = change(current.value if current else None)
+            if value is None:
+                raise TypeError("The function given to update returned None. It must return the new value.")
             options: WriteOptions = {"if_match": current.etag} if current else {"if_absent": True}
             options.update({"expires": expires, "ack": ack})
             try:
@@ -246,6 +248,8 @@ class AsyncSession(BaseSession):
         self, *records: tuple[Kind, str], tags: Mapping[str, TagQuery] | None = None
     ) -> builtins.list[Record | None]:
         """Read up to 1,000 records from one snapshot. `tags` selects parts of sets, by key."""
+        if not all(len(record) == 2 and isinstance(record[0], str) for record in records):
+            raise TypeError("Give each record as its own argument, as in read((kind, key), (kind, key)).")
         parts = {("tags", key): _wire.tag_members(query) for key, query in (tags or {}).items()}
         lines = [{"class": kind, "key": key} | parts.get((kind, key), {}) for kind, key in records]
         results = await send_lines(self._scope, Request("POST", "/read"), lines)
@@ -312,7 +316,7 @@ class AsyncSession(BaseSession):
 
     def watch(self, *prefixes: str, after: str | None = None) -> AsyncGenerator[Change, None]:
         """Follow the changes under the prefixes, across failures. `after` is the `version` of an earlier change."""
-        return _streams.changes(self._scope, list(prefixes), _wire.check_header("after", after) if after else "")
+        return _streams.changes(self._scope, strings(prefixes), _wire.check_header("after", after) if after else "")
 
     async def conflicts(
         self, kind: Kind | None = None, *, key: str = "", prefix: str = "", before: str = ""

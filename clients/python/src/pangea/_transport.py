@@ -93,9 +93,13 @@ class AsyncTransport:
     def __init__(self, tls: ssl.SSLContext, size: int) -> None:
         self._calls = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=size))
         self._feeds = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=None))
+        self._loop: asyncio.AbstractEventLoop | None = None
         self._slots = asyncio.Semaphore(size)  # The queue of httpx takes quadratic time in the waiting requests.
 
     async def send(self, request: httpx.Request, timeout: float, pooled: bool, stream: bool) -> httpx.Response:
+        self._loop = self._loop or asyncio.get_running_loop()
+        if self._loop is not asyncio.get_running_loop():
+            raise RuntimeError("This AsyncClient belongs to another event loop. Make one per event loop.")
         _set_timeout(request, timeout)
         failure: type[httpx.TimeoutException] = httpx.PoolTimeout
         with anyio.move_on_after(timeout):

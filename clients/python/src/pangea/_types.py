@@ -86,6 +86,10 @@ class Record:
     error: PangeaError | None = None  # why this write of a plain batch failed
     repeated: bool = False  # an earlier attempt wrote the atomic batch, so there is no value
 
+    def __repr__(self) -> str:
+        names = [field.name for field in fields(self) if getattr(self, field.name) != field.default]
+        return f"Record({', '.join(f'{name}={getattr(self, name)!r}' for name in names)})"
+
 
 @dataclass(frozen=True)
 class Change:

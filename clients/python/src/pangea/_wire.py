@@ -99,7 +99,10 @@ def query_string(parameters: Mapping[str, Any]) -> str:
 
 def strings(values: str | Iterable[str]) -> list[str]:
     """Return a list, in which a lone string is one item rather than its characters."""
-    return [values] if isinstance(values, str) else list(values)
+    items = [values] if isinstance(values, str) else list(values)
+    if not all(isinstance(item, str) for item in items):
+        raise TypeError(f"Each of {items!r} must be a string.")
+    return items
 
 
 def check_options(options: Mapping[str, object], allowed: type) -> None:
@@ -133,7 +136,11 @@ def format_expiry(expiry: Expiry) -> str:
         if expiry.utcoffset() is None:
             raise ValueError("An expiry needs a time zone. Use an aware datetime, or a timedelta.")
         return expiry.isoformat()
-    return f"{math.ceil((expiry.total_seconds() if isinstance(expiry, timedelta) else expiry) * 1000)}ms"
+    if isinstance(expiry, timedelta):
+        expiry = expiry.total_seconds()
+    elif not isinstance(expiry, int | float) or expiry > 1e9:  # So large a number is a Unix time.
+        raise ValueError(f"An expiry is a number of seconds from now, a timedelta or a datetime, not {expiry!r}.")
+    return f"{math.ceil(expiry * 1000)}ms"
 
 
 def line_members(options: LineOptions) -> dict[str, str]:

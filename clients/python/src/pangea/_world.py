@@ -51,10 +51,11 @@ class World:
         self.closed = False
         self._token_read_at = -math.inf
         size = options.get("max_connections", 32)
-        if not addresses or size < 1 or not 0 < self.timeout < math.inf:
+        if not addresses or size < 1 or not 0 < (self.timeout or 0) < math.inf:
             raise ValueError("A client needs an address, and a positive timeout and max_connections.")
         tls = options.get("tls") or ssl.create_default_context(cafile=options.get("ca_file"))
-        self.endpoints = [Endpoint(self._check_address(a.strip()), transport(tls, size)) for a in strings(addresses)]
+        urls = ",".join(strings(addresses)).split(",")
+        self.endpoints = [Endpoint(self._check_address(a.strip()), transport(tls, size)) for a in urls]
         self.written_at: dict[tuple[str, str], tuple[Endpoint, str]] = {}
         self._homes: dict[str, str] = {}
         self._busy: set[object] = set()

@@ -30,7 +30,8 @@ class ProblemError(PangeaError):
         self.line: int | None = body.get("line")
 
     def __str__(self) -> str:
-        return f"{self.status} {self.name}: {self.body.get('detail', '')}"
+        line = f" in line {self.line}" if self.line else ""
+        return f"{self.status} {self.name}{line}: {self.body.get('detail', '')}"
 
 
 class NotFoundError(ProblemError):
