@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
 
 	"github.com/urfave/cli/v3"
 
@@ -39,7 +40,9 @@ func runSandbox(ctx context.Context, c *cli.Command) error {
 	oneLine, _ := json.Marshal(indexes) // This cannot fail for a decoded value.
 	world, err := topology.Parse("sandbox", fmt.Appendf(topology.StarterFile(0, c.StringSlice("regions")...), "indexes: %s\n", oneLine))
 	if err != nil {
-		return err
+		// A position would refer to a file that the user has not written.
+		reason := regexp.MustCompile(`^parse sandbox: (\[\d+:\d+\] )?`).ReplaceAllString(err.Error(), "")
+		return fmt.Errorf("check --regions and --indexes: %s", reason)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

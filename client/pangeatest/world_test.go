@@ -123,6 +123,7 @@ func TestSandbox_ExplainsMistakes(t *testing.T) {
 		"--regions us,us":                  `"us"`,
 		"--indexes [1]":                    "must be a JSON object",
 		`--indexes {"a":{"class":"moon"}}`: "class",
+		`--indexes {"a":{"klass":"tags"}}`: `--indexes: unknown field "klass"`,
 	} {
 		out, err := exec.CommandContext(t.Context(), program, strings.Fields("sandbox "+args)...).CombinedOutput()
 		if err == nil || !strings.Contains(string(out), want) {
