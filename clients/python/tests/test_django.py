@@ -92,7 +92,7 @@ def test_a_logout_during_a_partition_wins_over_a_later_save(region, pangea_sandb
 
 def test_data_that_survives_a_logout_is_not_a_session(db):
     db.patch_prefs(_record_key("logged-out"), {"data": SessionStore().encode({"user": "ada"})})
-    assert SessionStore("logged-out").load() == {}
+    assert SessionStore("logged-out", db.cookie).load() == {}
 
 
 def test_a_vector_of_another_world_does_not_lock_the_user_out():

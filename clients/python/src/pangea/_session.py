@@ -316,7 +316,9 @@ class AsyncSession(BaseSession):
 
     def watch(self, *prefixes: str, after: str | None = None) -> AsyncGenerator[Change, None]:
         """Follow the changes under the prefixes, across failures. `after` is the `version` of an earlier change."""
-        return _streams.changes(self._scope, strings(prefixes), _wire.check_header("after", after) if after else "")
+        return _streams.changes(
+            self._scope, _wire.strings(prefixes), _wire.check_header("after", after) if after else ""
+        )
 
     async def conflicts(
         self, kind: Kind | None = None, *, key: str = "", prefix: str = "", before: str = ""

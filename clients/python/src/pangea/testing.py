@@ -37,7 +37,7 @@ class Sandbox:
             raise RuntimeError("pangea sandbox failed or timed out. Its messages are on standard error.")
         ready = json.loads(line)
         self.address: str = ready["address"]
-        self.addresses: dict[str, str] = ready["addresses"]
+        self.addresses: dict[str, str] = dict(sorted(ready["addresses"].items(), key=lambda a: a[1] != self.address))
         self.root: str = ready["root"]
 
     def chaos(self, *words: str) -> None:
