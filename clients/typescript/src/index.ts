@@ -1,0 +1,6 @@
+export { Batch } from "./batch.js";
+export { Client } from "./client.js";
+export * from "./errors.js";
+export type * from "./options.js";
+export type * from "./records.js";
+export type { Session } from "./session.js";
