@@ -19,7 +19,8 @@ export const Page = z.object({
 /** Keeps the user's version vector in a cookie, so that no region shows them older data. */
 export function readYourWrites(client: Client): RequestHandler {
   return (req, res, next) => {
-    req.db = client.session(String(req.signedCookies.seen || ""));
+    const { seen } = req.signedCookies as { seen?: string | false };
+    req.db = client.session(seen || "");
     const options = { signed: true, httpOnly: true, secure: req.secure };
     onHeaders(res, () => res.cookie("seen", req.db.seen, options));
     next();
