@@ -274,6 +274,12 @@ tasks:
     desc: Make an archive and a Debian package, in dist/
     cmds: [packaging/build]
 
+  release:
+    desc: Make all archives and packages, the image, the chart and their checksums, in dist/ or the folder after --; docs/releases.md
+    cmds:
+      - task: node
+      - packaging/release {{.CLI_ARGS}}
+
   test:
     desc: Run the tests, most of them with the race detector; installs what they need
     cmds: ['./test {{.CLI_ARGS}}']
@@ -367,6 +373,12 @@ tasks:
   test:guide:
     desc: Run the commands of docs/deploy.md and docs/operations.md on hosts made of namespaces; fetches Debian once; 15 minutes, as root on Debian
     cmds: ['go test -tags guide -count 1 -timeout 40m -v ./packaging/guide {{.CLI_ARGS}}']
+
+  test:chart:
+    desc: Install the Helm chart in a real API server, and run its pods from the image on hosts made of namespaces; needs micromamba, as root on Debian
+    cmds:
+      - go run ./local/postgres/ensure
+      - go test -tags chart -count 1 -timeout 30m -v ./packaging/chart {{.CLI_ARGS}}
 
   test:compose:
     desc: Run the containers on stand-ins of their images, inject and heal faults; fetches Docker on Debian

@@ -6,9 +6,13 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/build"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
+
+// Version is the release of Pangea to which this client belongs.
+const Version = build.Release
 
 // formatCacheTTL is how long an endpoint's format is cached. It is short because a proxy can hide a downgrade.
 const formatCacheTTL = time.Second

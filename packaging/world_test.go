@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/internal/build"
 )
 
 // person is who runs a program. The zero person is the one who runs the test.
@@ -66,8 +68,8 @@ func try(t *testing.T, p person, program, commit string) {
 		t.Logf("%4.1f s  pangea %s", time.Since(begun).Seconds(), strings.Join(args, " "))
 		return said
 	}
-	if version := pangea("--version"); !strings.Contains(version, commit[:12]) {
-		t.Errorf("the version is %q, want one that names %s", version, commit)
+	if version := pangea("--version"); !strings.Contains(version, " "+build.Release+", ") || !strings.Contains(version, commit[:12]) {
+		t.Errorf("the version is %q, want one that names %s and %s", version, build.Release, commit)
 	}
 	use(t, pangea)
 	if left := running(t, home); len(left) > 0 {
@@ -82,20 +84,31 @@ func use(t *testing.T, pangea func(args ...string) string) {
 	pangea("up", "--ports", "+10500")
 	routers := []string{"127.0.0.1:18581", "127.0.0.1:18582", "127.0.0.1:18583"}
 	for _, router := range routers {
-		count(t, http.MethodPost, "http://"+router+"/counter/a/incr")
+		call(t, http.MethodPost, "http://"+router+"/counter/a/incr")
 	}
 	pangea("verify")
 	for _, router := range routers {
-		if value := count(t, http.MethodGet, "http://"+router+"/counter/a"); value != 3 {
+		if value := call(t, http.MethodGet, "http://"+router+"/counter/a").Value; value != 3 {
 			t.Errorf("%s counts %d, want 3", router, value)
+		}
+	}
+	for _, path := range []string{"/status", "/router/status"} {
+		if got := call(t, http.MethodGet, "http://"+routers[0]+path).Version; got != build.Release {
+			t.Errorf("%s has version %q, want %s", path, got, build.Release)
 		}
 	}
 	pangea("chaos", "partition", "us", "eu")
 	pangea("chaos", "heal")
 }
 
-// count is the value of a counter, as a router responds.
-func count(t *testing.T, method, url string) int {
+// body has the value of a counter, or the version in a status.
+type body struct {
+	Value   int
+	Version string
+}
+
+// call sends a request, which must succeed.
+func call(t *testing.T, method, url string) body {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	if err != nil {
@@ -106,11 +119,11 @@ func count(t *testing.T, method, url string) int {
 		t.Fatal(err)
 	}
 	defer response.Body.Close()
-	var counter struct{ Value int }
-	if err := json.NewDecoder(response.Body).Decode(&counter); err != nil || response.StatusCode != http.StatusOK {
+	var decoded body
+	if err := json.NewDecoder(response.Body).Decode(&decoded); err != nil || response.StatusCode != http.StatusOK {
 		t.Fatalf("%s %s: %s (%v)", method, url, response.Status, err)
 	}
-	return counter.Value
+	return decoded
 }
 
 // running are the programs that were started with a home, by whomever.

@@ -5,6 +5,7 @@ import "time"
 // Status is the response of GET /status: an overview of a region for operators and for `pangea verify`.
 type Status struct {
 	Region         string         `json:"region"`
+	Version        string         `json:"version,omitempty"` // the release that the region runs; absent before 0.4.0
 	Epoch          uint32         `json:"epoch"`
 	Ready          bool           `json:"ready"`
 	NotReadyReason string         `json:"reason,omitempty"` // why the region is not ready

@@ -7,12 +7,14 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/internal/build"
 	data "github.com/pangea-db/pangea/region"
 )
 
 // status is the response of /router/status.
 type status struct {
 	Region        string         `json:"region"`  // the region in which the router is located
+	Version       string         `json:"version"` // the release that the router runs
 	CurrentRegion string         `json:"current"` // the region to which clients are sent, or "none"
 	Policy        Policy         `json:"policy"`  // how distance is determined: static or measured
 	Regions       []regionStatus `json:"regions"` // all regions, sorted by configured round-trip time
@@ -40,7 +42,7 @@ type regionStatus struct {
 func (w *regionTable) status() status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := status{Region: w.cfg.Region, CurrentRegion: w.nameAt(w.currentIndex), Policy: w.cfg.Policy, Problems: append(w.cfg.TopologyReloads.Problems(), w.cfg.Trust.Problems()...)}
+	s := status{Region: w.cfg.Region, Version: build.Release, CurrentRegion: w.nameAt(w.currentIndex), Policy: w.cfg.Policy, Problems: append(w.cfg.TopologyReloads.Problems(), w.cfg.Trust.Problems()...)}
 	for _, r := range w.regions {
 		status := regionStatus{
 			Region: r.name, Address: r.addr, ConfiguredRTT: r.configuredRTT.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),

@@ -9,6 +9,10 @@ import (
 	"strings"
 )
 
+// Release is Pangea's version number. The scripts in packaging read it from this line, and TestVersionsAgree there names
+// the manifests that must repeat it.
+const Release = "0.4.0"
+
 // Commit returns the commit from which the program was built, followed by "+" if the tree had uncommitted changes. For
 // a program installed from a module it returns the module version. It returns "" if the build recorded neither.
 func Commit() string {
@@ -29,9 +33,5 @@ func Commit() string {
 
 // Version is the line that `pangea --version` prints after the name of the program.
 func Version() string {
-	version := "(devel)"
-	if info, ok := debug.ReadBuildInfo(); ok {
-		version = cmp.Or(info.Main.Version, version)
-	}
-	return fmt.Sprintf("%s, commit %s, %s %s/%s", version, cmp.Or(Commit(), "unknown"), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+	return fmt.Sprintf("%s, commit %s, %s %s/%s", Release, cmp.Or(Commit(), "unknown"), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

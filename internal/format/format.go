@@ -4,12 +4,12 @@
 // Each entry is encoded in the oldest version that can represent its events, and a region accepts a write that needs a
 // version only after every region has reported that it reads that version. This is what permits rolling upgrades.
 //
-// Releases are named by their commits:
+// Earlier releases read these versions:
 //
 //	release    reads up to
-//	be7cf63    Initial (1)
-//	210faf3    Text (2)
-//	528b526a   Stock (6)
+//	0.1        Initial (1)
+//	0.2        Text (2)
+//	0.3        Stock (6)
 package format
 
 // Version is a format version. It is the first byte of an encoded entry, and also appears as a number in snapshots, in reports

@@ -4,3 +4,6 @@ export * from "./errors.js";
 export type * from "./options.js";
 export type * from "./records.js";
 export type { Session } from "./session.js";
+
+/** The release of Pangea to which this client belongs. */
+export const VERSION: string = "0.4.0";

@@ -28,3 +28,5 @@ from .errors import SoldOutError as SoldOutError
 from .errors import TakenError as TakenError
 from .errors import UnknownOutcomeError as UnknownOutcomeError
 from .errors import UnreachableError as UnreachableError
+
+__version__ = "0.4.0"
