@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/build"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
@@ -19,7 +20,8 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		permitted &^= recovery.MayLeadHandles
 	}
 	s := region.Status{
-		Region: n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.startedAt, Instance: n.instanceID,
+		Version: build.Release,
+		Region:  n.cfg.Region, Ready: r.Ready, NotReadyReason: r.Reason, Isolated: r.Ready && r.Isolated, StartedAt: n.startedAt, Instance: n.instanceID,
 		Recovery: region.RecoveryStatus{LogState: string(r.OwnLogState), DataState: string(r.DataState), PermittedActions: permitted.Names()},
 		Clock: region.Clock{
 			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.currentSkew().Seconds(), SecondsAheadOfMedian: view.ClockAheadOfMedian().Seconds(),
