@@ -160,7 +160,7 @@ func (b *Batch) requestForSubset(lines [][]byte, indexes []int) (r request.Reque
 
 // sendBatch sends the batch request r, which has one write of b for each of outcomes, and returns their results.
 func (s *Session) sendBatch(ctx context.Context, b *Batch, r request.Request, outcomes []*Outcome, opts []Option) ([]Result, error) {
-	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}, hasConditionalLines: b.conditional}
+	t := &call{request: r, keys: []string{routingKeyFromPath(r.Path)}, hasConditionalLines: b.conditional, repeatable: options{}.with(opts).repeatable}
 	response, err := s.runCall(ctx, t, opts)
 	if err != nil {
 		return nil, err

@@ -22,6 +22,7 @@ type call struct {
 	keys                  []string         // the record keys of the request, which may be pinned to a region
 	canRetryInAnyRegion   bool             // the write may be retried in any region: it commits at most once, or a duplicate is harmless
 	hasConditionalLines   bool             // the request is a batch in which a write has IfMatch or IfAbsent
+	repeatable            bool             // the write needs no idempotency key; see Repeatable
 	endpoints             []*endpoint      // the endpoints to try, in order
 	lastErr               error            // the retryable error to report if the call times out
 	idempotentWrite       *idempotentWrite // set if the application chose the idempotency key, with the option Once

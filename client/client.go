@@ -75,6 +75,7 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	t.endpoints = endpointsInRegionOrAll(cmp.Or(r.Region, c.pinnedPrefixes.homeRegionOf(t.keys...)), c.orderedEndpoints())
 	switch {
 	case r.IsRead(), t.isErasure(): // no idempotency key: a stored key would delay the erasure until the key expires
+	case r.IdempotencyKey == "" && t.repeatable:
 	case r.IdempotencyKey == "":
 		t.request.IdempotencyKey = rand.Text()
 	default:

@@ -20,7 +20,7 @@ type options struct {
 	idempotencyKey       string
 	ack                  Ack
 	expires              string // the value of the X-Expires header
-	ifExists             bool
+	ifExists, repeatable bool
 	ifMatch, ifNoneMatch string
 	outcome              *Outcome
 }
@@ -29,6 +29,10 @@ type options struct {
 // the region that performed the write knows the key, so a client remembers that region for its last 10,000 keys.
 // Without Once, each call is a new write.
 func Once(name string) Option { return func(o *options) { o.idempotencyKey = name } }
+
+// Repeatable tells Session.Do that applying the batch twice does no harm. Unless Once is given too, the batch then has no
+// idempotency key, for which a region would store each line's result for a day. Never use it with increments or edits.
+func Repeatable() Option { return func(o *options) { o.repeatable = true } }
 
 // With sets which regions must store this write before it is acknowledged. It overrides Config.Ack.
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }

@@ -82,6 +82,13 @@ func TestImport(t *testing.T) {
 			t.Errorf("the directory has %v", files)
 		}
 	})
+	run("rows leave no stored results", func(t *testing.T) {
+		before := w.QueryInt(t, "us", "select count(*) from idempotency")
+		runImport(t, "id\n"+repeat(50, "%d\n"), "--class tags --key many --value {id}", 0, "50 written")
+		if added := w.QueryInt(t, "us", "select count(*) from idempotency") - before; added > 1 {
+			t.Errorf("the import has stored %d results, want only that of its final wait", added)
+		}
+	})
 	run("all classes, large records and expiries", func(t *testing.T) {
 		const expiry = `,"expires":"2100-01-01T00:00:00.1234Z"`
 		lines := strings.ReplaceAll(`{"class":"profile","key":"null","value":null@}

@@ -107,7 +107,11 @@ func (w *writer) line(ctx context.Context, r *record) *client.Batch {
 func (w *writer) flush(ctx context.Context) {
 	if w.err == nil {
 		var results []client.Result
-		results, w.err = w.session.Do(ctx, &w.batch)
+		var opts []client.Option
+		if !slices.ContainsFunc(w.records, func(r *record) bool { return r.Class == client.ClassText || r.Class == client.ClassStock }) {
+			opts = append(opts, client.Repeatable())
+		}
+		results, w.err = w.session.Do(ctx, &w.batch, opts...)
 		for i, result := range results {
 			w.setResult(w.records[i], result.Err)
 		}
