@@ -29,8 +29,8 @@ func drainCommand() *cli.Command {
 		Name: "drain", Usage: "make all routers send a region's clients to other regions", ArgsUsage: "REGION",
 		Description: "Before maintenance: active requests finish, and new ones go to the next region, which never\n" +
 			"serves older data than clients have seen. The command returns when no request is active.\n" +
-			"A drain does not survive a restart of the router. `drain -undo REGION` ends it.\n" +
-			"Routers that do not respond are left out, and named in a warning.",
+			"The region stores the drain, so it survives restarts. `drain -undo REGION` ends it.\n" +
+			"Routers that do not respond are named in a warning, and learn of it from the region.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},
 		Action:        WithStack(runDrain),
 		ShellComplete: stack.PrintShellCompletions,
@@ -55,6 +55,7 @@ func runDrain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		scope = fmt.Sprintf(" in %d of %d routers", len(responding.regions), len(all.regions))
 	}
 	if c.Bool("undo") {
+		tellRegion(ctx, c, s, region, http.MethodDelete)
 		if _, errs := responding.broadcast(ctx, http.MethodDelete, "/router/drain/"+region.Name); errors.Join(errs...) != nil {
 			return fmt.Errorf("%s is still drained in some routers, so repeat the command: %w", region.Name, errors.Join(errs...))
 		}
@@ -64,11 +65,28 @@ func runDrain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err := responding.drain(ctx, region.Name); err != nil {
 		return err
 	}
+	tellRegion(ctx, c, s, region, http.MethodPost)
 	if err := responding.awaitDrained(ctx, c.Root().Writer, region.Name); err != nil {
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is drained%s: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, scope, region.Name)
 	return nil
+}
+
+// tellRegion stores the start or the end of a drain in the region, and waits for the next health check of the routers.
+// That reaches routers that share an address or start later. A failure is only a warning, as the region may be down.
+func tellRegion(ctx context.Context, c *cli.Command, s *stack.Stack, r topology.Region, method string) {
+	asking, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	if _, err := request.Fetch(asking, trust.NewUnproxiedClient(s.Topology()), method, "http://"+r.HTTP, "/drain"); err != nil {
+		fmt.Fprintf(c.Root().ErrWriter, "Warning: routers that restart or share an address will miss this change. Repeat the command when region-%s runs 0.4 or later, and responds: %v\n", r.Name, err)
+		return
+	}
+	wait := 500 * time.Millisecond
+	if s.IsDeployedRemotely() {
+		wait += 3 * time.Second // the time between the health checks of an idle router
+	}
+	poll.Sleep(ctx, wait)
 }
 
 // routerSet sends administrative requests to the routers of the listed regions.
@@ -97,7 +115,7 @@ func (r routerSet) filterResponding(ctx context.Context, warnings io.Writer) (ro
 	return r.filter(func(i int) bool {
 		silent := errors.Is(errs[i], errNoResponse)
 		if silent {
-			fmt.Fprintf(warnings, "Warning: %v. It is not changed: repeat the command when it is back.\n", errs[i])
+			fmt.Fprintf(warnings, "Warning: %v. It learns of the change from the region when it is back, unless one of them is older than 0.4.\n", errs[i])
 		}
 		return !silent
 	}), nil

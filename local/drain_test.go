@@ -2,6 +2,7 @@ package local_test
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -19,6 +20,13 @@ func TestDrain_NotifiesAllRouters(t *testing.T) {
 		t.Fatalf("drain: %v, it says %q", err, out.String())
 	}
 	wantServedBy(t, s, map[string]string{"us": "us", "eu": "us"})
+
+	for _, name := range []string{"region-eu", "router-eu"} { // The drain survives the restart of both.
+		if err := errors.Join(s.Kill(name), s.Start(t.Context(), name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	wantServedBy(t, s, map[string]string{"eu": "us"})
 
 	err := run(t.Context(), &out, root, "drain", "us")
 	if want := "the drain of us is undone: router-us: No other region can take the clients of us"; err == nil || !strings.Contains(err.Error(), want) {

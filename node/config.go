@@ -21,6 +21,7 @@ type Config struct {
 	DSN          string // connection string of the region's database
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
 	StoreDir     string // directory for the region's stream; unused with an external NATS cluster
+	DrainFile    string // file that keeps a drain across restarts. Defaults to none
 
 	Clock     state.ClockMode // kind of timestamps for last-writer-wins data types. Defaults to state.HLC
 	ClockSkew time.Duration   // offset that is added to the physical clock

@@ -95,13 +95,21 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 }
 
 // Run runs the region until ctx is cancelled or one of its loops fails, and closes everything.
-func (n *Node) Run(ctx context.Context) error {
+func (n *Node) Run(ctx context.Context) error { return n.RunUntil(ctx, context.Background()) }
+
+// RunUntil is like Run, but also ends when serving does. Requests in progress then finish while the writer and
+// replication still run.
+func (n *Node) RunUntil(ctx, serving context.Context) error {
 	defer n.Close()
 	if off := n.cfg.Topology.Guards.Disabled(); len(off) > 0 {
 		n.cfg.Logger.Warn("guards are off for an experiment; clients may read stale or inverted data", "guards", off)
 	}
 	loops := []func(context.Context) error{
-		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
+		func(ctx context.Context) error {
+			ctx, stop := context.WithCancel(ctx)
+			defer context.AfterFunc(serving, stop)()
+			return n.api.Run(ctx, n.listener)
+		},
 		n.writer.Run, n.runShipper, n.relay.Run, n.bootstrapper.Run,
 		func(ctx context.Context) error { return n.tracker.PublishReports(ctx, n.stream) },
 		n.monitor.run, n.runRetention,

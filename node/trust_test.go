@@ -176,7 +176,7 @@ func (w secureWorld) keepsToRoles(t *testing.T) {
 		w.as(t, "writer", "shop").want(t, 200, address, "POST /counter/roles/incr", "")
 		writer.want(t, 200, address, "POST "+atomicBatch, claimLine(handleOf(w.World, "eu", i), "ada")+numbered(1500, `{"op":"tags.add","key":"large","tag":"%0200d"}`))
 		writer.want(t, 200, address, "GET /tags/large", "")
-		for _, route := range []string{"GET /log/us?from=1.1", "GET /snapshot?for=eu", "POST /reserve", "POST /claim", "POST /conflicts/us-1/restore", "POST /router/drain/us", "POST /console/faults"} {
+		for _, route := range []string{"GET /log/us?from=1.1", "GET /snapshot?for=eu", "POST /reserve", "POST /claim", "POST /conflicts/us-1/restore", "POST /router/drain/us", "POST /drain", "POST /console/faults"} {
 			writer.want(t, 403, address, route, "")
 			eraser.want(t, 403, address, route, "")
 		}

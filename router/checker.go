@@ -89,16 +89,20 @@ func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
 	limited, cancel := dial.WithLoadTolerantTimeout(ctx, p.timeout)
 	defer cancel()
 	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.regionIndex].addr)
-	switch {
-	case err != nil:
+	if err != nil {
 		return classifyFailure(err)
-	case resp.StatusCode == http.StatusOK:
+	}
+	stopping := resp.Header.Get(api.StoppingHeader) != ""
+	p.table.followRegionDrain(p.regionIndex, resp.Header.Get(api.DrainHeader), stopping)
+	if resp.StatusCode == http.StatusOK || stopping {
 		if err := p.refreshPinnedPrefixes(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
 			return classifyFailure(err)
 		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
 		p.table.regions[p.regionIndex].upstream.formatVersion.Store(int64(format))
-		p.table.regions[p.regionIndex].lastReadyResponse.Store(&readyResponse{resp.Header, body})
+		if !stopping {
+			p.table.regions[p.regionIndex].lastReadyResponse.Store(&readyResponse{resp.Header, body})
+		}
 		return checkPassed, ""
 	}
 	return checkRefused, fmt.Sprintf("responds with %d: %s", resp.StatusCode, errorDetail(body))

@@ -41,7 +41,8 @@
 // # Drain
 //
 // A drained region gets new requests only if no other region can serve them. Requests in progress finish. A drain that
-// would leave no ready region is refused. Drains do not survive a restart of the router.
+// would leave no ready region is refused. A drain that was sent to the router ends with its restart. One that was sent
+// to the region reaches every router through the health checks.
 //
 // # Topology changes
 //

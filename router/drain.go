@@ -48,3 +48,20 @@ func (w *regionTable) setDrained(name string, on bool) *refusal {
 	}
 	return nil
 }
+
+// followRegionDrain starts or ends the drain of region i if the region reports a new order. The first report ends no
+// drain, because it may be older than one that was sent to this router.
+func (w *regionTable) followRegionDrain(i int, mark string, stopping bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r, on := w.regions[i], strings.HasPrefix(mark, "true")
+	isNew := on
+	if r.drainMark != nil {
+		isNew = mark != "" && mark != *r.drainMark
+	}
+	if isNew && w.drainedRegions[r.name] != on {
+		w.drainedRegions[r.name] = on
+		w.cfg.Log.Info("drain changed", "peer", r.name, "drained", on)
+	}
+	r.drainMark, r.stopping = &mark, stopping
+}

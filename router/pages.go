@@ -41,7 +41,7 @@ func (r *Router) serveLocalRoute(req *fasthttp.RequestCtx, path string) {
 	}
 	refuse(req, refusal{
 		404, "no-route",
-		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /claim, /reserve, /settle and /give are for regions, from each other. Send /freeze to the region itself, as pangea stock freeze does.",
+		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /claim, /reserve, /settle and /give are for regions, from each other. Send /freeze and /drain to the region itself, as pangea stock freeze and pangea drain do.",
 	})
 }
 
@@ -59,10 +59,10 @@ func validateLocalRouteRequest(req *fasthttp.RequestCtx) bool {
 // isRegionOnlyPath reports whether path is an internal route of regions, which the router must not expose to clients.
 //
 // A client could do harm with these routes. /snapshot holds a transaction open and delays log truncation. /reserve and
-// /give withhold a unique name or stock from other clients. /freeze is meant for one specific region, not the nearest.
+// /give withhold a unique name or stock from other clients. /freeze and /drain are meant for one specific region, not the nearest.
 func isRegionOnlyPath(path string) bool {
 	switch path {
-	case "/snapshot", "/claim", "/reserve", "/settle", "/give", request.FreezeStockPath:
+	case "/snapshot", "/claim", "/reserve", "/settle", "/give", "/drain", request.FreezeStockPath:
 		return true
 	}
 	return strings.HasPrefix(path, "/log/")

@@ -277,7 +277,7 @@ func TestOwnRoutes(t *testing.T) {
 	for _, path := range []string{"/router/else", "/snapshot?for=us", "/log/us?from=1.1"} {
 		s.problem(s.do("GET", path, ""), 404, "no-route")
 	}
-	for _, path := range []string{"/claim", "/reserve", "/settle", "/give", "/freeze"} {
+	for _, path := range []string{"/claim", "/reserve", "/settle", "/give", "/freeze", "/drain"} {
 		s.problem(s.do("POST", path, "{}"), 404, "no-route")
 	}
 	s.problem(s.do("POST", "/metrics", ""), 405, "wrong-method")

@@ -124,6 +124,8 @@ func (f *proxyRequest) route(isConsole bool) {
 	own := isConsole || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
 	switch {
 	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateLocalRouteRequest(f.req):
+	case path == readyPath && httpserver.ShuttingDown(f.streamsCtx):
+		refuse(f.req, refusal{503, "not-ready", "Try another router: this one is shutting down."})
 	case !own:
 		if stale := f.wakeHealthCheckersIfIdle(); stale || !f.serveCachedReadiness() {
 			f.proxy()

@@ -35,6 +35,8 @@ type observedState struct {
 	avoidedForLagUntil time.Time
 	outage             outage
 	pinnedPrefixes     data.Pins // the region-pinned key prefixes, as reported by this region
+	drainMark          *string   // the last api.DrainHeader; nil until the region has responded
+	stopping           bool      // the region is shutting down, and is avoided like a drained one
 }
 
 // regionTable holds the state of all regions of one topology, and the choice of the current region.
@@ -220,7 +222,7 @@ func (w *regionTable) candidates(now time.Time) []candidateRegion {
 				cost -= hysteresisMargin(cost)
 			}
 		}
-		views = append(views, candidateRegion{ready: r.ready, avoidedForLag: now.Before(r.avoidedForLagUntil), drained: w.drainedRegions[r.name], effectiveRTT: cost})
+		views = append(views, candidateRegion{ready: r.ready, avoidedForLag: now.Before(r.avoidedForLagUntil), drained: w.drainedRegions[r.name] || r.stopping, effectiveRTT: cost})
 	}
 	return views
 }

@@ -22,12 +22,9 @@ func New() *cli.Command {
 		Usage: "run the third voter of a world with two regions, so that handles can fail over",
 		Description: "Run it at a third place, from which both regions can be reached. It stores no data but its vote. It\n" +
 			"listens on the addresses under witness in topology.yaml; GET /world shows the elected owners of handles.",
-		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "topology", Usage: "`file` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
-			&cli.StringFlag{Name: "data", Usage: "`directory` for the vote", Value: ".pangea/witness", Sources: cli.EnvVars("PANGEA_DATA")},
-			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
-		},
+		Flags: program.ServiceFlags(
+			&cli.StringFlag{Name: "data", Usage: "`directory` for the vote", Value: ".pangea/witness"},
+		),
 		Action: func(ctx context.Context, c *cli.Command) error { return program.Serve(ctx, c, run) },
 	}
 }

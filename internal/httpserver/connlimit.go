@@ -69,10 +69,13 @@ func (c *conn) onStateChange(state fasthttp.ConnState) {
 
 // handle passes req to Server.Handler, or to Server.ErrorHandler if its connection exceeds the limit.
 func (s *Server) handle(req *fasthttp.RequestCtx) {
-	if c := req.Conn().(*conn); c.overConnLimit {
+	c := req.Conn().(*conn)
+	if c.overConnLimit {
 		s.ErrorHandler(req, ErrTooManyConns)
-		req.SetConnectionClose()
-		return
+	} else {
+		s.Handler(req)
 	}
-	s.Handler(req)
+	if c.overConnLimit || c.listener.keepAliveOff.Load() {
+		req.SetConnectionClose()
+	}
 }

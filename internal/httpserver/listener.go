@@ -31,6 +31,7 @@ type listener struct {
 	activeConns    sync.WaitGroup // counts the connections that the server has not closed yet
 	largeBodyBytes atomic.Int64   // the memory reserved for large bodies
 	smallBodyBytes atomic.Int64   // the memory reserved for small bodies
+	keepAliveOff   atomic.Bool    // each response closes its connection
 
 	mu             sync.Mutex
 	openConns      map[*conn]struct{}

@@ -61,6 +61,9 @@ type Server struct {
 // must cancel the remaining requests, and closes every connection.
 func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
 	server, conns := s.newFastHTTPServer(), newListener(l, s)
+	if down, _ := ctx.Value(shutdownKey{}).(shutdown); down.delay > 0 {
+		defer context.AfterFunc(down.signal, func() { conns.keepAliveOff.Store(true) })()
+	}
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(conns) }()
 	var err error
@@ -69,7 +72,14 @@ func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
 		err = fmt.Errorf("serve HTTP on %s: %w", l.Addr(), cmp.Or(err, net.ErrClosed))
 	case <-ctx.Done():
 	}
-	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.DrainTimeout)
+	timeout := s.DrainTimeout
+	if ShuttingDown(ctx) {
+		_ = l.Close() // first, because it would reset the clients that are just connecting anew
+		conns.keepAliveOff.Store(true)
+		time.Sleep(keepAliveGrace)
+		timeout = max(timeout, gracefulDrainTimeout)
+	}
+	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	defer time.AfterFunc(streamShutdownGrace, conns.closeStreams).Stop()
 	_ = server.ShutdownWithContext(drain) // requests that outlast the timeout are aborted below

@@ -1,12 +1,14 @@
 package program
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"log"
 	"log/slog"
 	"os"
 	"os/signal"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -14,17 +16,40 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// newLogger returns a logger that writes to stderr at the level given by the flag -log-level.
+// newLogger returns a logger that writes to stderr as the flags -log-level and -log-format say.
 func newLogger(c *cli.Command) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(c.String("log-level"))); err != nil {
 		return nil, fmt.Errorf("-log-level %s: use debug, info, warn or error", c.String("log-level"))
 	}
+	format := c.String("log-format")
+	if format != "" && format != "text" && !logsJSON(c) {
+		return nil, fmt.Errorf("-log-format %s: use text or json", format)
+	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else a write to a closed stderr ends the process
-	out := &nonBlockingLogWriter{dest: c.Root().ErrWriter}
+	out := &nonBlockingLogWriter{dest: c.Root().ErrWriter, json: logsJSON(c)}
 	c.Root().ErrWriter = out // so that the command's final error also goes through the non-blocking writer
-	log.SetOutput(out)       // libraries print through the standard logger
-	return slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: level})), nil
+	logger := loggerFor(out, out.json, level)
+	log.SetFlags(0)
+	log.SetOutput(slog.NewLogLogger(logger.Handler(), max(level, slog.LevelWarn)).Writer()) // libraries print through the standard logger
+	return logger, nil
+}
+
+func logsJSON(c *cli.Command) bool { return strings.EqualFold(c.String("log-format"), "json") }
+
+func loggerFor(out io.Writer, json bool, level slog.Level) *slog.Logger {
+	if json {
+		return slog.New(slog.NewJSONHandler(out, &slog.HandlerOptions{Level: level, ReplaceAttr: stringerAsText}))
+	}
+	return slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: level}))
+}
+
+// stringerAsText makes durations, addresses and version vectors read in JSON as they do in text.
+func stringerAsText(_ []string, a slog.Attr) slog.Attr {
+	if _, ok := a.Value.Any().(fmt.Stringer); ok && a.Value.Kind() != slog.KindTime {
+		return slog.String(a.Key, a.Value.String())
+	}
+	return a
 }
 
 const (
@@ -38,6 +63,7 @@ const (
 // maxBufferedLogBytes are dropped.
 type nonBlockingLogWriter struct {
 	dest io.Writer
+	json bool
 
 	mu            sync.Mutex
 	bufferedLines []byte
@@ -101,8 +127,9 @@ func (o *nonBlockingLogWriter) takeBuffered() []byte {
 	defer o.mu.Unlock()
 	lines := o.bufferedLines
 	if o.droppedLines > 0 {
-		lines = fmt.Appendf(lines, "time=%s level=WARN msg=\"lines of the log were dropped: nobody read it\" lines=%d\n",
-			time.Now().Format(time.RFC3339Nano), o.droppedLines)
+		var warning bytes.Buffer
+		loggerFor(&warning, o.json, slog.LevelWarn).Warn("lines of the log were dropped: nobody read it", "lines", o.droppedLines)
+		lines = append(lines, warning.Bytes()...)
 	}
 	o.bufferedLines, o.droppedLines = nil, 0
 	if len(lines) == 0 {

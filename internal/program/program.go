@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"os/signal"
 	"slices"
@@ -38,7 +39,11 @@ func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 	}
 	err := command.Run(ctx, args)
 	if _, silent := errors.AsType[ExitStatus](err); err != nil && !silent {
-		fmt.Fprintf(command.ErrWriter, "%s: %v\n", command.Name, err)
+		if logsJSON(command) || slices.ContainsFunc(command.Commands, logsJSON) {
+			loggerFor(command.ErrWriter, true, slog.LevelError).Error("exiting", "err", err)
+		} else {
+			fmt.Fprintf(command.ErrWriter, "%s: %v\n", command.Name, err)
+		}
 	}
 	if log, ok := command.ErrWriter.(*nonBlockingLogWriter); ok {
 		log.waitForFlush(logFlushTimeout)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -31,7 +32,9 @@ func Serve(ctx context.Context, c *cli.Command, run Service) error {
 		}
 		defer profiles.Close()
 	}
-	if err := run(ctx, c, log, ReloadOnSIGHUP(ctx, c, log)); ctx.Err() == nil {
+	serving, stop := httpserver.WithShutdownDelay(ctx, c.Duration("shutdown-delay"))
+	defer stop()
+	if err := run(serving, c, log, WatchTopology(ctx, c, log)); ctx.Err() == nil {
 		return err
 	}
 	return nil
@@ -40,7 +43,7 @@ func Serve(ctx context.Context, c *cli.Command, run Service) error {
 // PprofFlag returns the flag that makes Serve offer runtime profiles.
 func PprofFlag() cli.Flag {
 	return &cli.StringFlag{
-		Name: "pprof", DefaultText: "off", Sources: cli.EnvVars("PANGEA_PPROF"),
+		Name: "pprof", DefaultText: "off",
 		Usage: "serve Go's profiles at /debug/pprof/ on this `ADDRESS`; it has no authentication, so use a loopback address such as 127.0.0.1:6060",
 	}
 }

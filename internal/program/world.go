@@ -11,10 +11,17 @@ import (
 // LoadTopology loads the topology that the flags -topology and -named-hosts describe.
 func LoadTopology(c *cli.Command) (*topology.Topology, error) {
 	world, err := topology.Load(c.String("topology"))
-	if err == nil && c.Bool("named-hosts") {
-		world = world.ForContainers()
+	if err != nil {
+		return nil, err
 	}
-	return world, err
+	return withNamedHosts(c, world), nil
+}
+
+func withNamedHosts(c *cli.Command, world *topology.Topology) *topology.Topology {
+	if c.Bool("named-hosts") {
+		return world.ForContainers()
+	}
+	return world
 }
 
 // LoadRegion loads the topology, and returns it with the region that the flag -region names.

@@ -136,7 +136,7 @@ func (s *Stack) regionProcess(r topology.Region) processSpec {
 			if r.HasExternalDatabase() { // the region reads the DSN from topology.yaml, so ps does not show the password
 				cmd, err := s.regionCommand(ctx, r.Name, args...)
 				if err == nil {
-					cmd.Env = s.withGoRuntimeDefaults(os.Environ())
+					cmd.Env = s.withGoRuntimeDefaults(withStackSettings(os.Environ()))
 				}
 				return cmd, err
 			}

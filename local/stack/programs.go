@@ -82,8 +82,15 @@ func (s *Stack) ProgramCommand(_ context.Context, name string, args ...string) (
 		return nil, fmt.Errorf("there is no %s: `pangea up` makes it", filepath.Join(".pangea", "bin", name))
 	}
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Env = s.rootDir, s.withGoRuntimeDefaults(postgres.EnvWithoutPGVars())
+	cmd.Dir, cmd.Env = s.rootDir, s.withGoRuntimeDefaults(withStackSettings(postgres.EnvWithoutPGVars()))
 	return cmd, nil
+}
+
+// withStackSettings overrides the variables of env that are meant for a deployed service, such as the address of its
+// database. It also turns off the watching of topology.yaml, because `pangea up` applies changes in a set order.
+func withStackSettings(env []string) []string {
+	return append(env, "PANGEA_WATCH_TOPOLOGY=false", "PANGEA_LOG_FORMAT=text", "PANGEA_SHUTDOWN_DELAY=",
+		"PANGEA_POSTGRES=", "PANGEA_CLOCK=", "PANGEA_CLOCK_SKEW=", "PANGEA_POLICY=", "PANGEA_CONSOLE_ONLY=")
 }
 
 // withGoRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and

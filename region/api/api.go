@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,6 +90,8 @@ type Config struct {
 	MaxConcurrentBatches int
 	// OnStreamGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
 	OnStreamGap func(seq uint64)
+	// DrainFile, if set, keeps the value of DrainHeader across restarts.
+	DrainFile string
 	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
 	Registerer prometheus.Registerer
 	Gatherer   prometheus.Gatherer
@@ -156,6 +159,7 @@ type API struct {
 	deadlines         *deadlineCache
 	servingCtx        context.Context               // cancelled when the region begins to shut down
 	lastEncodedVector atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
+	drainMark         atomic.Value                  // the string for DrainHeader
 	metrics           *metrics
 	tracer            *trace.Tracer
 	batchSlots        chan struct{} // semaphore that limits concurrent batch commits
@@ -174,6 +178,8 @@ func New(cfg Config, backends Backends) *API {
 		batchSlots:    make(chan struct{}, cfg.MaxConcurrentBatches),
 		snapshotSlots: make(chan struct{}, maxSnapshotTransfers),
 	}
+	mark, _ := os.ReadFile(cfg.DrainFile) // A region that was never drained has no file.
+	a.drainMark.Store(string(mark))
 	a.callPool.New = func() any { return &httpCall{api: a} }
 	a.routes, a.notFoundResource = a.buildRoutes(), &resource{responsesByStatusClass: a.metrics.responseCounters("other")}
 	return a

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
+	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/openapi"
 )
@@ -98,12 +99,19 @@ func (c *httpCall) getOpenAPIDocument() error {
 // getReadiness serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *httpCall) getReadiness() error {
 	c.setFormatVersionHeader()
+	if mark := c.api.drainMark.Load().(string); mark != "" {
+		c.req.Response.Header.Set(DrainHeader, mark)
+	}
 	unreachable := slices.DeleteFunc(c.api.peerNames(), c.api.Positions.Reachable)
 	ok, reason := c.api.Positions.Ready()
 	if !ok {
 		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, unreachable)
 	}
 	c.setPinsHeader()
+	if httpserver.ShuttingDown(c.api.servingCtx) {
+		c.req.Response.Header.Set(StoppingHeader, "true")
+		return problemNotReady.withDetail("Try another region: this one is shutting down.")
+	}
 	stalled := ""
 	if c.api.MergeStallReason != nil {
 		stalled = c.api.MergeStallReason()

@@ -75,7 +75,7 @@ func checkQuery(method, uri string, isWrite bool) error {
 		return nil
 	case root == "erasures":
 		return problemMalformed.withDetail("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
-	case root == "release", root == "freeze":
+	case root == "release", root == "freeze", root == "drain":
 		return problemMalformed.withDetail("Send no query: this route takes none, and has no dry run.")
 	case strings.Count(query, "&")-min(strings.Count(query, "has="), maxTestedTags) >= maxQueryParameters:
 		return problemMalformed.withDetail("Send at most %d query parameters.", maxQueryParameters)

@@ -80,6 +80,8 @@ func (a *API) routesIndependentOfDataClass() []route {
 		{"GET", "/erasures/{id}", kindRead, (*httpCall).getErasure},
 		{"POST", "/release/{key}", kindWrite, (*httpCall).releaseFrozenStock},
 		{"POST", "/freeze", kindWrite, (*httpCall).freezeEscrowAccount},
+		{"POST", "/drain", kindServedEvenIfNotReady, (*httpCall).setDrained},
+		{"DELETE", "/drain", kindServedEvenIfNotReady, (*httpCall).setDrained},
 		{"GET", "/log/{region}", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getLog)},
 		{"GET", "/snapshot", kindServedEvenIfNotReady, withParsedQuery((*httpCall).getSnapshot)},
 		{"POST", "/claim", kindPeerBatch, (*httpCall).claimHandles},

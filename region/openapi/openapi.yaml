@@ -1551,7 +1551,7 @@ paths:
       operationId: previewErasure
       tags: [data]
       summary: Count what an erasure would match in this region, and erase nothing. It needs the role eraser or operator.
-      description: Build 528b526a responds with 405, and erases nothing either.
+      description: Release 0.3 responds with 405, and erases nothing either.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1868,6 +1868,7 @@ paths:
         '200':
           description: The region serves.
           headers:
+            X-Drained: {description: 'The last order to /drain, if any: true or false, and its time.', schema: {type: string}}
             X-Pins: {description: 'A hash of the pins in /world, if there are any.', schema: {type: string}}
             X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2225,6 +2226,58 @@ paths:
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+
+  /drain:
+    post:
+      operationId: startDrain
+      tags: [peers]
+      summary: Drain this region in all routers, also across restarts. It needs the role operator.
+      responses:
+        '200':
+          description: The region has stored the order. Routers follow it at their next health check.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [region, drained]
+                properties:
+                  region: {$ref: '#/components/schemas/Region'}
+                  drained: {type: boolean}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    delete:
+      operationId: endDrain
+      tags: [peers]
+      summary: End the drain of this region in all routers. It needs the role operator.
+      responses:
+        '200':
+          description: The region has stored the order. Routers follow it at their next health check.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [region, drained]
+                properties:
+                  region: {$ref: '#/components/schemas/Region'}
+                  drained: {type: boolean}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
 
   /router/status:
     get:
@@ -3928,7 +3981,7 @@ components:
       type: object
       description: |
         What the region that received the request stored of the subject at that time. A status lacks it if the count has failed,
-        or if the region that took the order, or this one, ran build 528b526a.
+        or if the region that took the order, or this one, ran release 0.3.
       additionalProperties: false
       required: [records, handles]
       properties:
@@ -4031,6 +4084,7 @@ components:
         - handles
         - space
       properties:
+        version: {type: string, description: The release that the region runs. Releases before 0.4.0 omit it.}
         region: {$ref: '#/components/schemas/Region'}
         epoch: {type: integer, description: How often the region has begun a new log. It is 0 while that is not known.}
         ready: {type: boolean, description: The region serves clients.}
@@ -4217,6 +4271,7 @@ components:
       additionalProperties: false
       required: [region, current, policy, regions]
       properties:
+        version: {type: string, description: The release that the router runs. Releases before 0.4.0 omit it.}
         region: {$ref: '#/components/schemas/Region', description: Where the router is.}
         current: {type: string, description: The region that its clients are sent to. It is none if there is none.}
         policy: {type: string, enum: [static, measured], description: How the nearest region is determined.}

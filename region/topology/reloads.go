@@ -19,7 +19,7 @@ func (r *ReloadFeed) RecordRefusal(log *slog.Logger, err error) {
 	if r != nil {
 		r.LastReloadRefused.Store(true)
 	}
-	log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
+	log.Error("the changed topology.yaml is not applied: correct it, and reload it", "err", err)
 }
 
 // Problems returns a problem for operators if the last reload of topology.yaml was rejected. It omits the error, which

@@ -22,6 +22,7 @@ type Request struct {
 type Caller struct {
 	Role         Role
 	Region       string // region named by the client certificate, or ""
+	IsRouter     bool   // whether the client certificate is that of a router
 	authDisabled bool   // whether authentication is disabled for the connection
 }
 
@@ -136,7 +137,7 @@ func (a *requestAuth) authenticate(c *serverConn) (Caller, refusalReason) {
 	case c.clientIdentity.Kind == KindRegion:
 		return Caller{Region: c.clientIdentity.Name}, ""
 	}
-	return Caller{Role: c.clientIdentity.Role()}, ""
+	return Caller{Role: c.clientIdentity.Role(), IsRouter: c.clientIdentity.Kind == KindRouter}, ""
 }
 
 // parseToken returns the Bearer token or the Basic password in an Authorization header, or nil if there is none.

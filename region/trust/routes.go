@@ -32,6 +32,7 @@ func accessRules() []accessRule {
 
 		{"release", RoleOperator, RoleOperator, false},
 		{"freeze", RoleOperator, RoleOperator, false},
+		{"drain", RoleOperator, RoleOperator, false},
 		{"healthz", RoleNone, RoleReader, true},
 		{"readyz", RoleNone, RoleReader, true},
 		{"status", RoleReader, RoleReader, true},

@@ -34,15 +34,16 @@ func TestNeeds_OfOtherSpellings(t *testing.T) {
 // The table as docs/security.md has it: who may read, who may write, and whether other regions may.
 func TestNeeds_IsWhatTheManualSays(t *testing.T) {
 	for want, paths := range map[string]string{
-		"reader writer false":    "profile/a counter/a/incr tags/a prefs/a text/a batch console/note console/record/us",
-		"reader writer true":     "handle/a",
-		"reader reader false":    "read digest ledger metrics openapi.json",
-		"reader reader true":     "status",
-		"reader operator false":  "conflicts/us-1/restore world console console/faults console/load console/restore/us-1 router/drain/us",
-		"nobody reader true":     "healthz readyz",
-		"operator operator true": "log/us snapshot",
-		"region region true":     "claim reserve settle",
-		"eraser eraser false":    "erasures erasures/preview erasures/1 console/erasures",
+		"reader writer false":     "profile/a counter/a/incr tags/a prefs/a text/a batch console/note console/record/us",
+		"reader writer true":      "handle/a",
+		"reader reader false":     "read digest ledger metrics openapi.json",
+		"reader reader true":      "status",
+		"reader operator false":   "conflicts/us-1/restore world console console/faults console/load console/restore/us-1 router/drain/us",
+		"nobody reader true":      "healthz readyz",
+		"operator operator true":  "log/us snapshot",
+		"operator operator false": "freeze drain",
+		"region region true":      "claim reserve settle",
+		"eraser eraser false":     "erasures erasures/preview erasures/1 console/erasures",
 	} {
 		for path := range strings.FieldsSeq(paths) {
 			read, peers, _ := trust.RequiredRole("GET", "/"+path)

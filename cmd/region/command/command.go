@@ -24,23 +24,21 @@ func New() *cli.Command {
 		Usage: "run one region of the world that topology.yaml describes",
 		Description: "It listens on the region's addresses, keeps its state in the Postgres of that region and its\n" +
 			"stream below -data, and follows its peers' logs. GET /status reports its state. With -check it asks\n" +
-			"the running region, and exits with 0 if that is ready. On SIGHUP it reloads topology.yaml:\n" +
+			"the running region, and exits with 0 if that is ready. It reloads topology.yaml when that changes, and on SIGHUP:\n" +
 			"it applies changes to regions, links and owners of handles. If the region has been removed from\n" +
 			"the file, it exits when all others have its log.",
-		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "region", Usage: "`name` of the region, as in topology.yaml", Required: true, Sources: cli.EnvVars("PANGEA_REGION")},
-			&cli.StringFlag{Name: "topology", Usage: "`file` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as region-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
-			&cli.StringFlag{Name: "data", Usage: "`directory` for the stream (default: .pangea/<region>)", Sources: cli.EnvVars("PANGEA_DATA")},
+		Flags: program.ServiceFlags(
+			&cli.StringFlag{Name: "region", Usage: "`name` of the region, as in topology.yaml"},
+			&cli.StringFlag{Name: "data", Usage: "`directory` for the stream (default: .pangea/<region>)"},
 			&cli.StringFlag{Name: "postgres", Usage: "database `address`, a URL or keywords as libpq understands them (default: as in topology.yaml)"},
-			&cli.StringFlag{Name: "postgres-password-file", Usage: "`file` with the database's password, read for each connection (default: as the address, or PGPASSFILE, says)", Sources: cli.EnvVars("PANGEA_POSTGRES_PASSWORD_FILE")},
+			&cli.StringFlag{Name: "postgres-password-file", Usage: "`file` with the database's password, read for each connection (default: as the address, or PGPASSFILE, says)"},
 			&cli.StringFlag{Name: "clock", Usage: "source of timestamps: hlc, or wall to show the writes lost to clock skew (default: as in topology.yaml, or hlc)"},
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
-			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs", Sources: cli.EnvVars("PANGEA_CLOCK_SKEW_FILE")},
-			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
+			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs"},
+			program.ShutdownDelayFlag(),
 			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running region whether it serves, and exit"},
-		},
+		),
 		Action: func(ctx context.Context, c *cli.Command) error {
 			if c.Bool("check") {
 				return checkReady(ctx, c)
@@ -77,7 +75,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
-		ClockSkewFile: c.String("clock-skew-file"), Logger: log,
+		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), Logger: log,
 	}
 	if err := checkPlaintextExposure(ctx, cfg, dataDir); err != nil {
 		return err
@@ -107,5 +105,5 @@ func runNode(ctx context.Context, n *node.Node) error {
 		n.Resign(leaving)
 		stop()
 	})()
-	return n.Run(running)
+	return n.RunUntil(context.WithoutCancel(ctx), running)
 }

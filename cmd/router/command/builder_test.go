@@ -107,7 +107,7 @@ func reload(t *testing.T, file string) string {
 		log := slog.New(slog.NewTextHandler(said, nil))
 		p := &routerBuilder{cmd: c, region: topology.Region{Name: "us", Router: "127.0.0.1:8081"}, log: log}
 		ctx, stop := context.WithCancel(ctx)
-		p.reloads = program.ReloadOnSIGHUP(ctx, c, log)
+		p.reloads = program.WatchTopology(ctx, c, log)
 		hangUp(t)
 		go func() {
 			defer stop()

@@ -26,18 +26,16 @@ func New() *cli.Command {
 		Description: "Listens on the region's router address in the topology. Regions are ordered by their\n" +
 			"distance, its own first, and checked by GET /readyz four times a second.\n" +
 			"GET /router/status shows their health; /metrics is for Prometheus,\n" +
-			"/console for a browser. On SIGHUP it reloads the topology file.",
-		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "region", Usage: "`NAME` of the region near which the router runs", Sources: cli.EnvVars("PANGEA_REGION")},
-			&cli.StringFlag{Name: "topology", Usage: "`FILE` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as router-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
+			"/console for a browser. It reloads the topology file when that changes, and on SIGHUP.",
+		Flags: program.ServiceFlags(
+			&cli.StringFlag{Name: "region", Usage: "`NAME` of the region near which the router runs"},
 			&cli.StringFlag{Name: "policy", Usage: "how to find the nearest region: static, from the topology, or measured, from health checks (default: as in topology.yaml, or static)"},
 			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that start load, and run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
 			&cli.StringFlag{Name: "console-only", Usage: "serve only the console, on this `ADDRESS`; for a host that can reach all regions"},
-			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
+			program.ShutdownDelayFlag(),
 			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running router whether a request gets through to a region, or the console of -console-only whether it serves, and exit"},
-		},
+		),
 		OnUsageError: program.UsageError,
 		Action: func(ctx context.Context, c *cli.Command) error {
 			if c.Bool("check") {

@@ -1,0 +1,35 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const (
+	// DrainHeader is the /readyz response header with the last order to /drain: "true" or "false", and its time. Routers
+	// follow each order once.
+	DrainHeader = "X-Drained"
+	// StoppingHeader marks the 503 response to /readyz of a region that is shutting down, but still serves.
+	StoppingHeader = "X-Stopping"
+)
+
+// setDrained serves POST and DELETE of /drain.
+func (c *httpCall) setDrained() error {
+	if c.caller.IsRouter { // Routers before 0.4 forward this route for any writer.
+		return problemForbidden.withDetail("Send this request to the region itself, as pangea drain does.")
+	}
+	if err := c.checkOriginAndContentType(); err != nil {
+		return err
+	}
+	mark := fmt.Sprintf("%t; since=%s", c.req.IsPost(), time.Now().UTC().Format(time.RFC3339Nano))
+	if file := c.api.cfg.DrainFile; file != "" {
+		if err := cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(mark), 0o600)); err != nil {
+			return problemNotReady.withDetail("Make the region's data directory writable, and try again: %v.", err)
+		}
+	}
+	c.api.drainMark.Store(mark)
+	return c.respondJSON(map[string]any{"region": c.api.cfg.Region, "drained": c.req.IsPost()})
+}
