@@ -28,7 +28,8 @@ func drainCommand() *cli.Command {
 	return &cli.Command{
 		Name: "drain", Usage: "make all routers send a region's clients to other regions", ArgsUsage: "REGION",
 		Description: "Before maintenance: active requests finish, and new ones go to the next region, which never\n" +
-			"serves older data than clients have seen. The command returns when no request is active.\n" +
+			"serves older data than a router's clients have seen. The command waits for the active\n" +
+			"requests of one router at each address.\n" +
 			"The region stores the drain, so it survives restarts. `drain -undo REGION` ends it.\n" +
 			"Routers that do not respond are named in a warning, and learn of it from the region.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},

@@ -3,6 +3,7 @@ package program
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"os"
 	"os/signal"
@@ -53,7 +54,7 @@ func WatchTopology(ctx context.Context, c *cli.Command, log *slog.Logger) *topol
 				continue
 			}
 			if !signaled && file.needsSignal(applied, world) {
-				log.Warn("the changed topology.yaml has other regions or fewer settings: if it is complete, send SIGHUP to apply it")
+				reloads.RecordRefusal(log, errors.New("it has other regions or fewer settings: if that is intended, send SIGHUP"))
 				continue
 			}
 			reloads.LastReloadRefused.Store(false)

@@ -8,7 +8,7 @@ import (
 )
 
 // parseLogCollectorLine parses a region or router log line that may have passed through a log collector. It accepts the raw
-// line, the line with a journalctl or docker prefix, and the JSON of `journalctl -o json` or `pangea logs -json`. The
+// line, the line with a journalctl, docker or kubectl prefix, and the JSON of `journalctl -o json` or `pangea logs -json`. The
 // process name is derived from the line's attributes.
 func parseLogCollectorLine(text string) logLine {
 	var journal struct {
@@ -18,7 +18,7 @@ func parseLogCollectorLine(text string) logLine {
 	if strings.HasPrefix(text, "{") && json.Unmarshal([]byte(text), &journal) == nil && journal.Cursor != "" {
 		text = journal.Message
 	}
-	if at := strings.Index(text, " time="); at >= 0 && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "time=") {
+	if at := max(strings.Index(text, " time="), strings.Index(text, ` {"time":`)); at >= 0 && !strings.HasPrefix(text, "{") && !strings.HasPrefix(text, "time=") {
 		text = text[at+1:]
 	}
 	l := parse("", text)

@@ -103,7 +103,7 @@ func parsePostgres(text string) (l logLine, ok bool) {
 	return l, true
 }
 
-// parseJSON parses a line in zerolog's JSON format, which toxiproxy uses.
+// parseJSON parses a line of -log-format json, or of toxiproxy.
 func parseJSON(text string) (l logLine, ok bool) {
 	var fields map[string]any
 	decoder := json.NewDecoder(strings.NewReader(text))

@@ -44,6 +44,11 @@ var formats = map[string]func(string) string{
 		object, _ := json.Marshal(map[string]string{"__CURSOR": "s=1", "MESSAGE": s})
 		return string(object)
 	},
+	"JSON by kubectl logs --prefix": func(s string) string {
+		var out bytes.Buffer
+		_ = NewJSON(&out, 0, nil).write(parse("part", s))
+		return "[pod/pangea-0/region] " + strings.TrimSpace(out.String())
+	},
 	"pangea logs -json": func(s string) string {
 		var out bytes.Buffer
 		_ = NewJSON(&out, 0, nil).write(parse("part", s))
