@@ -27,6 +27,10 @@ func TestDrain_NotifiesAllRouters(t *testing.T) {
 		}
 	}
 	wantServedBy(t, s, map[string]string{"eu": "us"})
+	var status bytes.Buffer
+	if err := run(t.Context(), &status, root, "status"); strings.Count(status.String(), "eu is drained until") != 1 {
+		t.Errorf("status does not name the drain once: %v\n%s", err, &status)
+	}
 
 	err := run(t.Context(), &out, root, "drain", "us")
 	if want := "the drain of us is undone: router-us: No other region can take the clients of us"; err == nil || !strings.Contains(err.Error(), want) {

@@ -82,7 +82,20 @@ func printStatusTable(out io.Writer, processes []stack.ProcessStatus) {
 	}
 	t.Render()
 	printIndexes(out, processes)
+	printDrains(out, processes)
 	printRemedies(out, processes)
+}
+
+// printDrains names the drained regions, because a drain outlasts restarts and is easily forgotten.
+func printDrains(out io.Writer, processes []stack.ProcessStatus) {
+	var drained []string
+	for _, p := range processes {
+		drained = append(drained, p.Drained...)
+	}
+	slices.Sort(drained)
+	for _, name := range slices.Compact(drained) {
+		fmt.Fprintf(out, "%[1]s is drained until you run `pangea drain --undo %[1]s`.\n", replaceControlChars(name))
+	}
 }
 
 // printIndexes prints the state of each secondary index in each region, if there are any.

@@ -66,7 +66,7 @@ func (s *Stack) fetchRemoteStatus(ctx context.Context) []ProcessStatus {
 	}
 	for i, p := range read {
 		if p != nil {
-			all[i].Indexes = p.Indexes
+			all[i].Indexes, all[i].Drained = p.Indexes, p.drainedRegions()
 			all[i].setProblems(append(p.selfReportedProblems(), byName.networkProblems(s.topo, p)...))
 		}
 	}

@@ -31,6 +31,17 @@ type statusResponse struct {
 type routerUpstream struct {
 	Region, Address, Reason string
 	ConsecutiveFailures     int `json:"consecutive_failures"`
+	Drained                 bool
+}
+
+// drainedRegions returns the regions that a router reports as drained.
+func (r *statusResponse) drainedRegions() (names []string) {
+	for _, u := range r.Upstreams {
+		if u.Drained {
+			names = append(names, u.Region)
+		}
+	}
+	return names
 }
 
 // statusResponses maps process names to their status responses. The value is nil for a process that did not respond.

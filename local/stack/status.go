@@ -26,6 +26,7 @@ type ProcessStatus struct {
 
 	Problems []region.Problem     `json:"problems,omitempty"`
 	Indexes  []region.IndexStatus `json:"indexes,omitempty"`
+	Drained  []string             `json:"drained,omitempty"` // the regions that a router avoids because of `pangea drain`
 }
 
 type State string
@@ -83,7 +84,7 @@ func (s *Stack) statusOf(ctx context.Context, p processSpec) (ProcessStatus, err
 	return status, nil
 }
 
-// addReportedStatus adds the problems and indexes that a local process reports to p. It ignores network problems, because
+// addReportedStatus adds the problems, indexes and drains that a local process reports to p. It ignores network problems, because
 // on one machine only `pangea chaos` causes them.
 func (s *Stack) addReportedStatus(ctx context.Context, p *ProcessStatus) {
 	var found problemList
@@ -95,7 +96,7 @@ func (s *Stack) addReportedStatus(ctx context.Context, p *ProcessStatus) {
 		}
 		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(s.topo))
 		if err == nil {
-			found, p.Indexes = read.selfReportedProblems(), read.Indexes
+			found, p.Indexes, p.Drained = read.selfReportedProblems(), read.Indexes, read.drainedRegions()
 		} else if _, reason := processStateFromError(err); p.State == StateReady {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}
