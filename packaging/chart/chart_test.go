@@ -124,6 +124,8 @@ func (w *world) install(t *testing.T) {
 	t.Log(w.follow(t, "4. Write and read"))
 	w.expectCounter(t, "/counter/first", 1)
 	sh(t, "kubectl --context eu wait --for jsonpath={.status.disruptionsAllowed}=1 poddisruptionbudget/pangea-router")
+	early := sh(t, "kubectl --context eu get services -o 'jsonpath={.items[?(@.spec.publishNotReadyAddresses)].metadata.name}'")
+	must(t, equal("the Service that reaches pods that are not ready", early, "pangea-region"))
 	for _, p := range w.pods(t) {
 		if line := sh(t, "head -n 1 logs/$1", p.String()); !json.Valid([]byte(line)) {
 			t.Errorf("the log of %s is not JSON: %s", p, line)
@@ -193,6 +195,16 @@ func (w *world) drain(t *testing.T) {
 	sh(t, "for verb in restart status; do kubectl --context eu rollout $verb deployment/pangea-router; done")
 	expectRegion("us")
 	w.follow(t, "Drain a region")
+	expectRegion("eu")
+
+	// Each command reaches one router behind the address, so its undo must also work for a router that it misses.
+	w.eachPod(t, newestToken(t, "operator"), func(p pod, c *client) error {
+		if p.component() != "router" {
+			return nil
+		}
+		return c.send("POST", "/router/drain/eu", "")
+	})
+	sh(t, "pangea drain eu; pangea drain --undo eu")
 	expectRegion("eu")
 }
 

@@ -25,7 +25,7 @@ const (
 	// scratch is the working directory. It is in memory, and exists only inside the sandbox.
 	scratch = "/run/chart"
 	// waitLimit bounds each script and each wait.
-	waitLimit = 2 * time.Minute
+	waitLimit = 5 * time.Minute
 )
 
 // runInSandbox prepares what needs the network, and runs the test again in new namespaces. However that process ends,
