@@ -190,7 +190,7 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	}
 	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.HolderName, one.Serial, formatPathForShell(trust.RevocationListFile(world.TrustDir())))
 	if one.RevocationID != one.Serial {
-		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
+		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While releases up to 0.3 run, add the number too.")
 	}
 	if _, runs := trust.ServerHosts(world)[one.Holder]; runs {
 		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.HolderName)
