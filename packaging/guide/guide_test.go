@@ -119,6 +119,7 @@ func (w *world) throughNginx(t *testing.T) {
 	operator.gets(t, 200, "PUT", nginx("eu")+"/profile/a%2F..%2F..%2Fb", "1")
 	w.want["profile/a/../../b"] = "1"
 	says(t, operator.gets(t, 200, "GET", nginx("eu")+"/ticket?prefix=a", ""), "ticket=")
+	says(t, operator.gets(t, 404, "GET", nginx("eu")+"/index/none", ""), "/problems/no-index")
 	operator.gets(t, 200, "GET", nginx("eu")+"/counter/first?_="+strings.Repeat("1", 12<<10), "")
 	w.host("us").run(t, "chmod 0 /var/lib/nginx/body") // a request fails if nginx writes its body to disk
 	w.largeBatch(t)

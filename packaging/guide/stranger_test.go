@@ -90,7 +90,7 @@ func reader(method, path string) int {
 	switch path {
 	case "/log/eu", "/snapshot", "/claim", "/reserve", "/settle", "/give":
 		return 403
-	case "/read", "/changes", "/ticket", "/healthz", "/readyz", "/status", "/digest", "/ledger", "/metrics", "/openapi.json":
+	case "/read", "/index", "/index/eu", "/changes", "/ticket", "/healthz", "/readyz", "/status", "/digest", "/ledger", "/metrics", "/openapi.json":
 		return 0
 	}
 	switch {
