@@ -45,7 +45,8 @@ us 200 {"key":"\w+","value":{"a":1},.*
 us 200 {"key":"\w+","value":2,.*
 us 200 {"status":200,.*"value":3.*
 {"status":200,.*
-us 404 {.*write a / within a key as %2F.*
+us 200 {"key":"\w+/b","value":1,.*
+us 404 {.*see the routes in the manual.*
 $`)
 	if !want.MatchString(responses) {
 		t.Errorf("got\n%s, want\n%s", responses, want)

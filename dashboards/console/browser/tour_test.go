@@ -4,25 +4,18 @@ package browser
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
-
-	"github.com/pangea-db/pangea/local/apt"
 )
 
 // TestTour_KeepsItsPromises takes the tour in each size and colour scheme, from the root of a router. The
 // first one begins in an empty world, and the wide ones take the README's pictures.
 func TestTour_KeepsItsPromises(t *testing.T) {
 	s := world(t)
-	if _, err := os.Stat("/usr/share/doc/fonts-inter"); err != nil {
-		if err := apt.Install(t.Context(), "fonts-inter"); err != nil {
-			t.Log("the pictures will have another font:", err)
-		}
-	}
+	installFont(t)
 	for _, width := range []int64{1440, 390} {
 		for _, scheme := range []string{"light", "dark"} {
 			t.Run(fmt.Sprint(width, " ", scheme), func(t *testing.T) {

@@ -22,5 +22,6 @@ class Use {
         ask("GET", base + "/counter/" + key, "");
         ask("POST", base + "/batch", "{\"op\":\"counter.incr\",\"key\":\"" + key + "\"}\n{\"op\":\"tags.add\",\"key\":\"" + key + "\",\"tag\":\"go\"}\n");
         ask("PUT", base + "/profile/" + key + "/b", "1");
+        ask("PUT", base + "/nothing/" + key, "1");
     }
 }

@@ -11,5 +11,6 @@ async function use(base, key) {
     await ask(`/counter/${key}`),
     await ask("/batch", { method: "POST", body: `{"op":"counter.incr","key":"${key}"}\n{"op":"tags.add","key":"${key}","tag":"go"}\n` }),
     await ask(`/profile/${key}/b`, { method: "PUT", body: "1" }),
+    await ask(`/nothing/${key}`, { method: "PUT", body: "1" }),
   ];
 }

@@ -20,3 +20,4 @@ ask("PATCH", f"/prefs/{key}", '{"a":1}', **{"Content-Type": "application/json", 
 ask("GET", f"/counter/{key}")
 ask("POST", "/batch", f'{{"op":"counter.incr","key":"{key}"}}\n{{"op":"tags.add","key":"{key}","tag":"go"}}\n')
 ask("PUT", f"/profile/{key}/b", "1")
+ask("PUT", f"/nothing/{key}", "1")
