@@ -68,3 +68,33 @@ func deleteLink(t *testing.T, topo *topology.Topology, link string) {
 	}
 	http.DefaultClient.CloseIdleConnections()
 }
+
+func TestMaintainLinks_KeepsACutLinkWhoseLatencyIsBeingSet(t *testing.T) {
+	n, topo := serve(t)
+	if err := n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse); err != nil {
+		t.Fatal(err)
+	}
+	p, err := toxiproxy.NewClient(topo.Links.ToxiproxyAPI).Proxy("eu_us_nats")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := p.RemoveToxic("latency_up"); err != nil {
+		t.Fatal(err)
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	if err := n.MaintainLinks(ctx, cancelOnWrite(stop)); err != nil {
+		t.Fatal(err)
+	}
+	if got := inHealth(t, n, links.Refused); len(got) != 4 {
+		t.Errorf("after one check the refused links are %v, want all four between us and eu", got)
+	}
+}
+
+// cancelOnWrite ends MaintainLinks when it prints the result of its first check.
+type cancelOnWrite context.CancelFunc
+
+func (cancel cancelOnWrite) Write(p []byte) (int, error) {
+	cancel()
+	return len(p), nil
+}

@@ -28,6 +28,11 @@ func Open(topo *topology.Topology) *Network {
 
 // EnsureLinks creates every link of the topology that is missing or incompletely configured.
 func (n *Network) EnsureLinks(ctx context.Context) error {
+	return n.ensureLinks(ctx, func(string) bool { return true })
+}
+
+// ensureLinks creates the missing links, and replaces each incomplete link for which shouldReplace returns true.
+func (n *Network) ensureLinks(ctx context.Context, shouldReplace func(name string) bool) error {
 	proxies, err := n.fetchProxies()
 	if err != nil {
 		return err
@@ -39,7 +44,7 @@ func (n *Network) EnsureLinks(ctx context.Context) error {
 		p := proxies[l.Name()]
 		// Skip proxies that are fully set up. Setup adds two latency toxics and then enables the proxy. A partition may
 		// have disabled it again.
-		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) {
+		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2 || !shouldReplace(p.Name)) {
 			continue
 		}
 		if p != nil {
@@ -73,12 +78,19 @@ func (n *Network) RemoveLinks(ctx context.Context, names []string) error {
 	return ctx.Err()
 }
 
-// MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
+// MaintainLinks creates missing links until ctx is done, and prints the result to out whenever it changes. It replaces a
+// link only if two checks in a row find it incomplete, because a cut link looks incomplete while its latency is being set.
 func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
-	printed := ""
+	printed, incomplete := "", []string(nil)
 	_ = poll.Until(ctx, linkCheckInterval, func() (bool, error) { // the only possible error is the cancellation of ctx
 		state := "every link is laid"
-		if err := n.EnsureLinks(ctx); err != nil {
+		previous := incomplete
+		incomplete = nil
+		err := n.ensureLinks(ctx, func(name string) bool {
+			incomplete = append(incomplete, name)
+			return slices.Contains(previous, name)
+		})
+		if err != nil {
 			state = err.Error()
 		}
 		if state != printed && ctx.Err() == nil {
