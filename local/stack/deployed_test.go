@@ -60,8 +60,8 @@ func TestProblems(t *testing.T) {
 		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; cannot reach ap; " +
 			"cannot reach eu at eu.example.com:4201, although eu.example.com:8101 responds; " +
 			"keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few",
-		{Upstreams: []routerUpstream{{"eu", "eu:8101", "is silent", 2}, {"ap", "ap:8101", "is silent", 2}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",
-		{Upstreams: []routerUpstream{{"eu", "eu:8101", "was silent", 0}}}:                                   "",
+		{Upstreams: []routerUpstream{{"eu", "eu:8101", "is silent", 2, false}, {"ap", "ap:8101", "is silent", 2, false}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",
+		{Upstreams: []routerUpstream{{"eu", "eu:8101", "was silent", 0, false}}}:                                          "",
 	} {
 		got := ProcessStatus{State: StateReady}
 		got.setProblems(append(p.selfReportedProblems(), all.networkProblems(topo, p)...))
