@@ -4,7 +4,8 @@ import functools
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
 from typing import Concatenate, ParamSpec, TypeVar, cast
 
-from ._session import AsyncSession, BaseSession
+from ._queries import BaseSession
+from ._session import AsyncSession
 
 P = ParamSpec("P")
 T = TypeVar("T")
