@@ -193,3 +193,40 @@ func replaceLockedIndex(t *testing.T, w *regiontest.World) {
 	waitIndexes(t, w, "us", 1)
 	waitCount(t, w, "us", "select count(to_regclass('"+old+"'))", 0)
 }
+
+// Records that a region stored before their prefix was pinned elsewhere are in no page, cursor or count.
+func TestIndex_SkipsRecordsPinnedSince(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
+	for n := range 5 { // One query of Postgres skips 10,000 entries.
+		w.OK(t, "us", "POST", "/batch", numbered(5000, fmt.Sprintf(`{"op":"tags.add","key":"gdpr:é%d/%%d","tag":"t"}`, n)))
+	}
+	for _, key := range []string{"a", "gdpr:", "z"} {
+		w.OK(t, "us", "POST", "/tags/"+key+"/add", `{"tag":"t"}`)
+	}
+	w.WaitConverged(t)
+	changed := withIndexes(t, withPins(w, region.Pins{"gdpr:é": "eu", "z": "us"}, nil), "sets: {class: tags}")
+	for _, name := range w.RegionNames() {
+		w.ReloadTopology(t, name, changed)
+	}
+	for name, want := range map[string]string{"us": "3", "eu": "25002"} {
+		waitIndexes(t, w, name, 1)
+		if got := w.OK(t, name, "GET", "/index/sets?count=true", "").Field("count"); got != want {
+			t.Errorf("%s counts %s, want %s", name, got, want)
+		}
+	}
+	for query, pages := range map[string][][]string{"limit=1": {{"a"}, {"gdpr:"}, {"z"}}, "order=desc": {{"z"}, {"gdpr:", "a"}}} {
+		var page struct{ Next string }
+		for i, keys := range pages {
+			a := wantIndexKeys(t, w, "us", "sets?"+query+"&after="+page.Next, keys...)
+			page.Next = ""
+			noError(t, json.Unmarshal([]byte(a.Body), &page))
+			if key := changed.Indexes[0].CursorKey(page.Next); (key == keys[len(keys)-1]) != (i < len(pages)-1) {
+				t.Errorf("page %d of %s has a cursor at %q", i, query, key)
+			}
+		}
+	}
+	if a := wantIndexKeys(t, w, "us", "sets?order=desc&limit=1", "z"); a.Field("next_region") != "us" {
+		t.Errorf("a cursor at a pinned key does not name its region: %s", a.Body)
+	}
+}

@@ -80,7 +80,7 @@ func (r IndexRequest) plan(d index.Definition) (IndexRequest, error) {
 	if err != nil {
 		return r, indexQueryProblem(err)
 	}
-	scan.Limit, scan.Now, scan.MaxSkipped = r.Limit, r.Now, maxSkippedRowsPerPage
+	scan.Limit, scan.Now, scan.MaxSkipped, scan.Pins, scan.Region = r.Limit, r.Now, maxSkippedRowsPerPage, r.Pins, r.Region
 	r.Scan = scan
 	return r, nil
 }
@@ -97,7 +97,7 @@ func (c *httpCall) queryIndex() error {
 	if err != nil {
 		return err
 	}
-	r.Now = c.api.Positions.WorldClock()
+	r.Now, r.Pins, r.Region = c.api.Positions.WorldClock(), top.Pins.Overlapping(r.Prefix), c.api.cfg.Region
 	b, page, err := c.appendIndexResult(append(c.responseBody[:0], '{'), r)
 	if building, ok := errors.AsType[*index.BuildingError](err); ok {
 		p := problemIndexBuilding.withDetail("Try again later, or in another region: %v.", err)
@@ -110,7 +110,7 @@ func (c *httpCall) queryIndex() error {
 	if _, home := top.Pins.Find(r.Prefix); home != "" { // A client does not know the prefix, and so cannot derive this.
 		b = appendJSONString(append(b, `,"home":`...), home)
 	}
-	c.responseBody = append(c.appendVersionVector(c.appendPrefixesPinnedElsewhere(b, top.Pins.Overlapping(r.Prefix))), '}')
+	c.responseBody = append(c.appendVersionVector(c.appendPrefixesPinnedElsewhere(b, r.Pins)), '}')
 	c.send(http.StatusOK, contentJSON)
 	return nil
 }
@@ -126,7 +126,7 @@ func (c *httpCall) appendIndexResult(b []byte, r IndexRequest) ([]byte, region.P
 	}
 	page, err := c.readIndexPage(r)
 	b = append(b, `"items":[`...)
-	for i, item := range slices.DeleteFunc(page.Items, c.isPinnedElsewhere) {
+	for i, item := range page.Items {
 		if i > 0 {
 			b = append(b, ',')
 		}
@@ -145,25 +145,15 @@ func (c *httpCall) appendIndexResult(b []byte, r IndexRequest) ([]byte, region.P
 	return b, page, err
 }
 
-func (c *httpCall) isPinnedElsewhere(item region.Item) bool {
-	return c.api.checkKeyResidency(item.Key) != nil
-}
-
 // readIndexPage reads a page that does not end at a leftover record whose key is now pinned to another region, because
-// the cursor would reveal its key and values. It shortens or skips such pages, until the request times out.
+// the cursor would reveal its key and values. Such a page is empty, and is skipped, until the request times out.
 func (c *httpCall) readIndexPage(r IndexRequest) (region.Page, error) {
 	for {
 		page, err := c.api.Indexes.QueryIndex(c.ctx, r.Scan, maxListBytes)
-		if err != nil || c.api.checkKeyResidency(r.CursorKey(page.Next)) == nil {
+		if err != nil || page.Next == "" || len(page.Items) > 0 || c.api.checkKeyResidency(r.CursorKey(page.Next)) == nil {
 			return page, err
 		}
-		end := len(page.Items)
-		for end > 0 && c.isPinnedElsewhere(page.Items[end-1]) {
-			end--
-		}
-		if r.Limit = cmp.Or(end, r.Limit); end == 0 {
-			r.Query.After = page.Next
-			r, _ = r.plan(r.Definition) // The cursor of a page is valid.
-		}
+		r.Query.After = page.Next
+		r, _ = r.plan(r.Definition) // The cursor of a page is valid.
 	}
 }

@@ -104,37 +104,24 @@ func TestIndex_CursorKey(t *testing.T) {
 	}
 }
 
-// fixedIndex is an index of the sets a to g, each with one tag, whose counts fail with err.
-type fixedIndex struct{ err error }
-
-func (fixedIndex) QueryIndex(_ context.Context, scan index.Scan, _ int) (p region.Page, _ error) {
-	for key := range strings.SplitSeq("abcdefg", "") {
-		if len(p.Items) == scan.Limit {
-			p.Next = scan.Cursor(index.TagEntry(p.Items[scan.Limit-1].Key, "t").SortKey)
-		} else if index.TagEntry(key, "t").SortKey >= scan.From {
-			p.Items = append(p.Items, region.Item{Ref: region.Ref{Class: region.Tags, Key: key}, Members: []region.Field{{Name: "t"}}})
-		}
-	}
-	return p, nil
+// failingIndex is an index whose counts fail with err.
+type failingIndex struct {
+	api.IndexReader
+	err error
 }
 
-func (f fixedIndex) CountIndex(context.Context, index.Scan) (int, region.Page, error) {
+func (f failingIndex) CountIndex(context.Context, index.Scan) (int, region.Page, error) {
 	return 0, region.Page{}, f.err
 }
 
-func TestIndex_LeftoversAndRefusals(t *testing.T) {
+func TestIndex_Refusals(t *testing.T) {
 	top, d := world(), defineIndex(t, "sets", "tags")
-	top.Indexes, top.Pins = topology.Indexes{d}, region.Pins{"a": "us", "b": "eu", "c": "eu", "d": "eu", "g": "eu"}
+	top.Indexes = topology.Indexes{d}
 	serveWith := func(err error) string {
 		cfg := api.Config{Topology: func() *topology.Topology { return top }}
-		return listen(t, build(t, fakeregion.New("us"), cfg, func(b *api.Backends) { b.Indexes = fixedIndex{err} }))
+		return listen(t, build(t, fakeregion.New("us"), cfg, func(b *api.Backends) { b.Indexes = failingIndex{err: err} }))
 	}
 	base := serveWith(index.ErrTooManyToCount)
-	keys, cursors := indexPages(t, base, "sets?limit=2")
-	if want := []string{d.Cursor(index.TagEntry("a", "t").SortKey), d.Cursor(index.TagEntry("e", "t").SortKey)}; keys != "aef" || fmt.Sprint(cursors) != fmt.Sprint(want) {
-		t.Errorf("got %s by %s, want aef by %s", keys, cursors, want)
-	}
-	responds(t, base, "GET /index/sets?limit=1", "", 200, `"next_region":"us","pinned":{"b":"eu",`)
 	responds(t, base, "GET /index/sets?count=true", "", 400, "count it in parts")
 
 	base = serveWith(&index.BuildingError{IndexStatus: index.Stored{Definition: d, Build: index.Build{Rows: 1, TotalRows: 4}}.Status()})

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"github.com/pangea-db/pangea/region"
 )
 
 // MaxCountedEntries is the size of the largest range that can be counted.
@@ -31,12 +33,15 @@ type Scan struct {
 
 	Limit int       // the maximum number of items of a page
 	Now   time.Time // records that have expired by this time are skipped
-	// MaxSkipped is how many entries beyond Limit+1 a page may examine, if those of deleted or expired records are in its way.
+	// MaxSkipped is how many entries beyond Limit+1 a page may examine, if it must skip some.
 	MaxSkipped int
+	// Records that Pins assigns to a region other than Region are skipped. They were stored before their prefix was pinned.
+	Pins   region.Pins
+	Region string
 }
 
-// Plan returns the range that q selects. The caller sets Limit, Now and MaxSkipped. An error is the client's, and names
-// the fields of the index.
+// Plan returns the range that q selects. The caller sets Limit and the fields after it. An error is the client's, and
+// names the fields of the index.
 func (d Definition) Plan(q Query) (Scan, error) {
 	s := Scan{Definition: d, Descending: q.Descending}
 	err := s.restrictToValues(q)

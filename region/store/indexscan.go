@@ -12,15 +12,16 @@ import (
 )
 
 // QueryIndex returns the first page of the records in scan. The page ends early once they exceed maxBytes, or
-// scan.MaxSkipped is reached. Page.Next is a cursor. An item of an index of tags has the one tag as its member,
-// and does not count towards maxBytes. The error is an *index.BuildingError until the index is complete.
+// scan.MaxSkipped is reached. Page.Next is a cursor, which points at a skipped entry only if the page is empty.
+// An item of an index of tags has the one tag as its member, and does not count towards maxBytes. The error is an
+// *index.BuildingError until the index is complete.
 func (s *Store) QueryIndex(ctx context.Context, scan index.Scan, maxBytes int) (region.Page, error) {
 	return s.readIndex(ctx, scan, false, func(tx pageTx, entriesSQL string, p *region.Page) error {
 		entries, last, err := visibleEntries(ctx, tx, entriesSQL, scan)
 		if err == nil {
 			p.Items, err = s.classes.layoutOf(scan.Class).readIndexed(ctx, tx, entries[:min(len(entries), scan.Limit)], maxBytes)
 		}
-		if err == nil && len(p.Items) < len(entries) {
+		if err == nil && len(entries) > 0 && (len(p.Items) < len(entries) || last != "") {
 			last = entries[len(p.Items)-1].SortKey
 		}
 		p.Items = slices.DeleteFunc(p.Items, func(i region.Item) bool { return !i.Exists }) // Rows may have been deleted by SQL.
@@ -66,10 +67,12 @@ func (s *Store) readIndex(ctx context.Context, scan index.Scan, counts bool, fil
 }
 
 // selectEntriesSQL returns a query that takes scanArguments. The column "visible" is false for an entry of an expired
-// record or a soft-deleted tag. There are usually none, which the query checks once. The lateral join keeps Postgres
-// from planning a parallel scan.
+// record, a record that is pinned elsewhere, or a soft-deleted tag. There are usually none, which the query checks once.
+// The lateral join keeps Postgres from planning a parallel scan.
 func (l *tableLayout) selectEntriesSQL(table string, descending bool) string {
 	visible := fmt.Sprintf("(coalesce((select min(value) from life where %s) > $3, true) or coalesce((%s) > $3, true))", whereIsExpiryRow, l.expirySQL("e.key"))
+	visible += ` and ((select $5::jsonb = '{}') or coalesce((select $5 ->> left(e.key, n) = $6
+		from unnest(array(select distinct length(prefix) from jsonb_object_keys($5) prefix order by 1 desc)) n where $5 ? left(e.key, n) limit 1), true))`
 	if l.class == region.Tags {
 		visible += " and (not exists (select from life where class = 'tags' and " + whereSoftDeleteMarker + ")" +
 			" or exists (select from tags where key = e.key and tag = e.tag and " + whereTagNotDeleted + " offset 0))"
@@ -83,14 +86,14 @@ func (l *tableLayout) selectEntriesSQL(table string, descending bool) string {
 }
 
 func scanArguments(scan index.Scan, maxEntries int) []any {
-	return []any{[]byte(scan.From), []byte(scan.Below), string(region.ExpiryAt(scan.Now)), maxEntries}
+	return []any{[]byte(scan.From), []byte(scan.Below), string(region.ExpiryAt(scan.Now)), maxEntries, scan.Pins, scan.Region}
 }
 
 // visibleEntries returns up to scan.Limit+1 entries. If it reaches scan.MaxSkipped, it also returns the last sort key
 // that it examined.
 func visibleEntries(ctx context.Context, tx pgx.Tx, entriesSQL string, scan index.Scan) (entries []index.Entry, stoppedAt string, err error) {
 	rows, _ := tx.Query(ctx, `select * from (select *, row_number() over (rows unbounded preceding) = $4 as last from (`+entriesSQL+`) entries) numbered
-		where visible or last limit $5`, append(scanArguments(scan, scan.Limit+1+scan.MaxSkipped), scan.Limit+1)...)
+		where visible or last limit $7`, append(scanArguments(scan, scan.Limit+1+scan.MaxSkipped), scan.Limit+1)...)
 	var (
 		sortKey       []byte
 		key, tag      string

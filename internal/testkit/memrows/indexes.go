@@ -18,7 +18,8 @@ func (r Rows) IndexPage(entries []index.Entry, scan index.Scan, maxBytes int, at
 	page, last := region.Page{Vector: at}, ""
 	for i, e := range entries {
 		item, size := itemOf(region.Ref{Class: scan.Class, Key: e.Key}, r.ForKey(scan.Class, e.Key), nil)
-		visible := !item.Expires.Passed(scan.Now)
+		_, home := scan.Pins.Find(e.Key)
+		visible := !item.Expires.Passed(scan.Now) && (home == "" || home == scan.Region)
 		if tag := (region.Field{Name: e.Tag}); scan.Class == region.Tags {
 			visible = visible && slices.Contains(item.Members, tag)
 			item, size = region.Item{Ref: item.Ref, Exists: true, Members: []region.Field{tag}}, 0
@@ -31,7 +32,7 @@ func (r Rows) IndexPage(entries []index.Entry, scan index.Scan, maxBytes int, at
 			page.Items, maxBytes, last = append(page.Items, item), maxBytes-size, e.SortKey
 		}
 		if i == scan.Limit+scan.MaxSkipped {
-			page.More, page.Next = true, scan.Cursor(e.SortKey)
+			page.More, page.Next = true, scan.Cursor(cmp.Or(last, e.SortKey))
 			break
 		}
 	}
