@@ -44,6 +44,9 @@ func (v *invocation) put(ctx context.Context) error {
 	if v.Bool("add") && v.class != client.ClassCounter && v.class != client.ClassStock {
 		return errors.New("--add applies only to a counter or a stock")
 	}
+	if v.IsSet("expires") && (v.class == client.ClassHandle || v.class == client.ClassStock) {
+		return fmt.Errorf("a %s cannot expire: omit --expires", v.class)
+	}
 	options, err := parseExpiry(v.String("expires"))
 	if err != nil {
 		return err
@@ -51,6 +54,9 @@ func (v *invocation) put(ctx context.Context) error {
 	value, err := v.readValue()
 	if err != nil {
 		return err
+	}
+	if !utf8.ValidString(value) {
+		return errors.New("the value is not UTF-8: convert it first, for example with `iconv -f windows-1252 -t utf-8`")
 	}
 	key := v.args[0]
 	if v.class == client.ClassText {

@@ -88,6 +88,8 @@ func testClasses(t *testing.T) {
 		{"", "list prefs -- -k", `"value":{"a":1},"expires"`},
 		{"", "put text k längér"},
 		{"new\n", "put text k -"},
+		{"caf\xe9", "put text k -", "", "not UTF-8"},
+		{"", "put handle k ada --expires 1h", "", "cannot expire"},
 		{"", "get text k", `"text":"new\n"`},
 		{"", "put stock k 5"},
 		{"", "put stock k --add -5"},
