@@ -103,7 +103,7 @@ func importRows(ctx context.Context, c *cli.Command, m *mapping, rp *report) err
 	if err = im.run(ctx); err == nil && !im.check {
 		err = im.waitForSecondRegion(ctx)
 	}
-	switch err = cmp.Or(err, rp.finish()); {
+	switch err = cmp.Or(err, rp.finish(m.notes())); {
 	case ctx.Err() != nil:
 		fmt.Fprintln(rp.stderr, "The import was interrupted: run the same command again to continue.")
 	case err != nil && !im.check:

@@ -41,13 +41,13 @@ func repeat(n int, format string) string {
 func TestImport_RefusesBadFlags(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for flags, want := range map[string]string{
-		"":                                  "not an export",
-		"--key {id}":                        "--class must be",
-		"--class prefs --key id":            "in braces",
-		"--class prefs --key {id":           "unmatched brace",
-		"--class prefs --key {nope}":        "nope",
-		"--class tags --key {id}":           "needs --value",
-		"--class tags --key {id} --value n": "write '{n}'",
+		"":                                        "not an export",
+		"--key {id}":                              "--class must be",
+		"--class prefs --key id":                  "in braces",
+		"--class prefs --key {id":                 "unmatched brace",
+		"--class prefs --key {nope}":              "nope",
+		"--class tags --key {id}":                 "needs --value",
+		"--class tags --key {id} --value n":       "write '{n}'",
 		"--class prefs --key {id} --rejects ./in": "overwrite the input",
 	} {
 		runImport(t, "id,n\n1,2\n", flags, 1, want)
@@ -81,6 +81,15 @@ func TestImport(t *testing.T) {
 		if files, _ := os.ReadDir("."); len(files) != 1 {
 			t.Errorf("the directory has %v", files)
 		}
+	})
+	run("guesses are reported", func(t *testing.T) {
+		const flags = "--class profile --key g:{id}"
+		runImport(t, "1,a\nid,n\nx,\xcf\n", flags, 0, "header is in line 2", "read as Windows-1252")
+		runImport(t, `{"id":1,"secret":2}`, flags+" --ignore secrte", 0, `No row has the member "secrte"`)
+		runImport(t, "id\n1.23457E+15\n", flags, 1, "a spreadsheet has rounded")
+		runImport(t, "id;t\n1;1,23457E+15\n", "--class tags --key g:{id} --value {t}", 1, "a spreadsheet has rounded")
+		runImport(t, ",id\n0,p\n", flags+" --ignore column_1", 0, "1 written")
+		expect(t, "/profile/g:p", "value", "map[id:p]")
 	})
 	run("rows leave no stored results", func(t *testing.T) {
 		before := w.QueryInt(t, "us", "select count(*) from idempotency")

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -28,6 +29,9 @@ type mapping struct {
 
 const maxCachedNames = 10_000
 
+// roundedNumber matches what a spreadsheet makes of a number with more than 11 digits.
+var roundedNumber = regexp.MustCompile(`^\d[.,]\d+E\+[1-9]\d$`)
+
 func (m *mapping) fold(name string) string {
 	folded, ok := m.folded[name]
 	if !ok {
@@ -41,6 +45,31 @@ func (m *mapping) fold(name string) string {
 // columns returns the columns that the flags name.
 func (m *mapping) columns() []string {
 	return append(slices.Concat(m.key, m.value, m.expires).columns(), slices.Sorted(maps.Keys(m.flagByColumn))...)
+}
+
+// notes returns the reader's notes, and one for each column of the flags that no JSON row had.
+func (m *mapping) notes() []string {
+	notes, seen := m.reader.Notes(), slices.Collect(maps.Values(m.folded))
+	for _, column := range m.columns() {
+		if m.reader.IsJSON() && 0 < len(seen) && len(seen) < maxCachedNames && !slices.Contains(seen, column) {
+			notes = append(notes, fmt.Sprintf("No row has the member %q. Check its name in the flags.", column))
+		}
+	}
+	return notes
+}
+
+// checkIdentifiers refuses a row of CSV in which a spreadsheet has rounded a part of the key, a tag or a claimant.
+func (m *mapping) checkIdentifiers(values object) error {
+	parts := m.key
+	if m.class == client.ClassTags || m.class == client.ClassHandle {
+		parts = slices.Concat(m.key, m.value)
+	}
+	for _, part := range parts {
+		if text := textOf(values[part.column]); !m.reader.IsJSON() && roundedNumber.MatchString(text) {
+			return fmt.Errorf("the column %q has %s, which a spreadsheet has rounded; save the column as text, with all digits", part.column, text)
+		}
+	}
+	return nil
 }
 
 // fill sets the key, content and expiry of r from a row.
@@ -71,7 +100,7 @@ func (m *mapping) fill(r *record, row input.Row) error {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(checkNames("key", r.Key), r.setContent(content)); err != nil || m.expires == nil {
+	if err := cmp.Or(m.checkIdentifiers(values), checkNames("key", r.Key), r.setContent(content)); err != nil || m.expires == nil {
 		return err
 	}
 	expiry, _ := m.expires.expand(values) // a row without a value never expires

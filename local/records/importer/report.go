@@ -125,7 +125,7 @@ func (rp *report) createRejects() (*os.File, error) {
 }
 
 // finish prints the summary, and closes the file of rejects.
-func (rp *report) finish() error {
+func (rp *report) finish(notes []string) error {
 	rp.progress.End()
 	verb, expired := "written", ""
 	if rp.check {
@@ -138,6 +138,9 @@ func (rp *report) finish() error {
 	for _, reason := range slices.Sorted(maps.Keys(rp.reasons)) {
 		c := rp.reasons[reason]
 		fmt.Fprintln(rp.stderr, terminal.Escape(fmt.Sprintf("  %d %s, first at line %d: %s", c.rows, reason, c.first.Line, c.first.Detail)))
+	}
+	for _, note := range notes {
+		fmt.Fprintln(rp.stderr, terminal.Escape(note))
 	}
 	if rp.rejects == nil {
 		return nil

@@ -21,6 +21,7 @@ var (
 	delimiterLine = regexp.MustCompile(`^"?(?i:sep)=([\t -!#-~])"?[,;\t ]*[\r\n]`)
 	psqlFooter    = regexp.MustCompile(`^\(\d+ rows?\)\s*$`)
 	headerRule    = regexp.MustCompile(`^[-+|: ]*---[-+|: ]*[\r\n]`)
+	totalsLabel   = regexp.MustCompile(`^[,;\t ]*((Grand )?Totals?|GRAND TOTAL|TOTALS?|Sum|SUM|Summe|Gesamt):? *[,;\t]`)
 
 	errQuote = errors.New(`a quoted cell does not end with a quote; close it, and write a quote within it as ""`)
 )
@@ -30,6 +31,7 @@ type table struct {
 	source
 	delimiter byte
 	header    string
+	headerAt  int      // the line of the header
 	names     []string // the cells of the header, including empty ones
 	columns   []string // the names that are not empty
 	padded    bool     // A space follows each delimiter of the header, so it is not part of a value either.
@@ -83,12 +85,15 @@ func (t *table) readHeader(delimiters string, needed []string) error {
 
 // tableAt returns the table whose header is the next row of s. It has no columns if that row is malformed.
 func tableAt(s source, delimiter byte) table {
-	t := table{source: s, delimiter: delimiter}
+	t := table{source: s, delimiter: delimiter, headerAt: s.line}
 	_, n, _ := t.split(t.unread)
 	t.header = t.takeRow(n).Raw
 	cells, _, _ := t.split(t.header)
-	for _, cell := range cells {
+	for i, cell := range cells {
 		name := strings.TrimSpace(cell.Text)
+		if i == 0 && name == "" && strings.Trim(t.header, `" `+string(delimiter)) != "" { // pandas and R write their index so
+			name = "column_1"
+		}
 		if t.names = append(t.names, name); name != "" {
 			t.columns = append(t.columns, name)
 		}
@@ -122,6 +127,7 @@ func (t *table) nextCells() (Row, error) {
 		}
 		if t.isData(row.Raw, cells) {
 			row.Cells, row.Err = t.namedCells(cells)
+			row.Err = cmp.Or(t.checkAmbiguous(row.Raw), row.Err)
 			return row, nil
 		}
 	}
@@ -137,6 +143,17 @@ func (t *table) isData(raw string, cells []Cell) bool {
 		return len(t.columns) == 1 && strings.TrimSpace(t.unread) != ""
 	}
 	return raw == `""` || slices.ContainsFunc(cells, func(cell Cell) bool { return strings.TrimSpace(cell.Text) != "" })
+}
+
+// checkAmbiguous refuses a row that probably does not mean what its cells say. Quotes show that it does.
+func (t *table) checkAmbiguous(raw string) error {
+	switch {
+	case len(t.columns) > 1 && t.err == io.EOF && strings.TrimLeft(t.unread, ",; \t\r\n") == "" && totalsLabel.MatchString(raw):
+		return errors.New("the last row looks like a row of totals; remove it or, if it is data, put its first value in quotes")
+	case t.delimiter == '\t' && strings.Contains("\t"+raw+"\t", "\t\\N\t"):
+		return errors.New(`\N is a null in the text format of Postgres and MySQL; dump the table as CSV or, if it is text, put it in quotes`)
+	}
+	return nil
 }
 
 // namedCells removes the cells of the columns without a name, which must be empty.

@@ -90,8 +90,16 @@ func (r *Reader) Columns() []string { return r.columns }
 // Index returns the position in Columns of the name that is equal to name under Fold, or -1.
 func (r *Reader) Index(name string) int { return index(r.columns, name) }
 
-// Header returns the text of the header.
-func (r *Reader) Header() string { return r.header }
+// Notes returns a sentence for each guess about the input that the user should know of. Call it after the last Next.
+func (r *Reader) Notes() (notes []string) {
+	if r.headerAt > 1 {
+		notes = append(notes, fmt.Sprintf("The header is in line %d. The lines above it were skipped.", r.headerAt))
+	}
+	if r.isWindows1252 {
+		notes = append(notes, "The input is not UTF-8, and was read as Windows-1252. If that is wrong, import it again with --encoding.")
+	}
+	return notes
+}
 
 // Progress returns the bytes read and the size of the input, both before decompression. The size of a pipe is 0.
 func (r *Reader) Progress() (read, total int64) { return r.in.count.Load(), r.size }
