@@ -113,6 +113,26 @@ def test_tasks_share_connections_that_a_feed_does_not_use(pangea_sandbox):
     assert [(a.region, a.route, a.status) for a in attempts].count(("us", "counter", 200)) == 50
 
 
+def test_a_faulty_observer_does_not_fail_a_committed_write(pangea_sandbox, caplog):
+    with pangea.Client(pangea_sandbox.address, observe=lambda attempt: attempt.duration) as client:
+        assert client.session().add("observed") == 1
+    assert "duration" in caplog.text
+
+
+def test_an_update_awaits_its_function(pangea_sandbox):
+    async def main():
+        async with pangea.AsyncClient(pangea_sandbox.address) as client:
+            db = client.session()
+
+            async def change(old):
+                return [old, await db.counter("awaited")]
+
+            await db.update("awaited", change)
+            assert await db.profile("awaited") == [None, 0]
+
+    asyncio.run(main())
+
+
 @pytest.mark.parametrize(
     ("call", "message"),
     [

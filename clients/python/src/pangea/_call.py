@@ -1,5 +1,6 @@
 """Retries and failover, as docs/client-rules.md prescribes them."""
 
+import logging
 import math
 import random
 import re
@@ -189,8 +190,14 @@ class Call:
                 self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
             return response
         finally:
-            if observe := self.world.options.get("observe"):
-                observe(Attempt(endpoint.address, region, request.method, route, status, time.monotonic() - began))
+            self._observe(Attempt(endpoint.address, region, request.method, route, status, time.monotonic() - began))
+
+    def _observe(self, attempt: Attempt) -> None:
+        if observe := self.world.options.get("observe"):
+            try:
+                observe(attempt)
+            except Exception:  # A faulty observer must not turn a committed write into a failure.
+                logging.getLogger("pangea").exception("The function given as observe failed.")
 
     def _remember(self, endpoint: Endpoint) -> None:
         if self.request.chosen_key:

@@ -1,6 +1,7 @@
 """The calls on single records and batches. The blocking session wraps these methods."""
 
 import builtins
+import inspect
 import random
 import time
 from collections.abc import Callable, Mapping
@@ -72,6 +73,8 @@ class AsyncSession(QuerySession):
             began = time.monotonic()
             current = await self.with_timeout(deadline - began).get("profile", key)
             value = change(current.value if current else None)
+            if inspect.isawaitable(value):
+                value = await value
             if value is None:
                 raise TypeError("The function given to update returned None. It must return the new value.")
             options: WriteOptions = {"if_match": current.etag} if current else {"if_absent": True}
