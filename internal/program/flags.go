@@ -1,6 +1,7 @@
 package program
 
 import (
+	"os"
 	"strings"
 
 	"github.com/urfave/cli/v3"
@@ -17,7 +18,7 @@ func ServiceFlags(own ...cli.Flag) []cli.Flag {
 		&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as region-us or links-us, as in containers"},
 	}, own...)
 	for _, flag := range flags {
-		variable := cli.EnvVars("PANGEA_" + strings.ToUpper(strings.ReplaceAll(flag.Names()[0], "-", "_")))
+		variable := cli.NewValueSourceChain(envVar("PANGEA_" + strings.ToUpper(strings.ReplaceAll(flag.Names()[0], "-", "_"))))
 		switch f := flag.(type) {
 		case *cli.StringFlag:
 			f.Sources = variable
@@ -31,6 +32,15 @@ func ServiceFlags(own ...cli.Flag) []cli.Flag {
 	}
 	return flags
 }
+
+// envVar is like cli.EnvVar, but treats an empty variable as unset. Templates of deployments often leave one empty.
+type envVar string
+
+func (v envVar) Lookup() (string, bool) { return os.Getenv(v.Key()), os.Getenv(v.Key()) != "" }
+func (v envVar) Key() string            { return string(v) }
+func (v envVar) IsFromEnv() bool        { return true }
+func (v envVar) String() string         { return "environment variable " + v.Key() }
+func (v envVar) GoString() string       { return v.String() }
 
 // ShutdownDelayFlag returns the flag that makes Serve give load balancers time to notice a shutdown.
 func ShutdownDelayFlag() cli.Flag {

@@ -26,7 +26,7 @@ func newLogger(c *cli.Command) (*slog.Logger, error) {
 	if format != "" && format != "text" && !logsJSON(c) {
 		return nil, fmt.Errorf("-log-format %s: use text or json", format)
 	}
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else a write to a closed stderr ends the process
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE, syscall.SIGHUP) // else a closed stderr, or a reload during shutdown, ends the process
 	out := &nonBlockingLogWriter{dest: c.Root().ErrWriter, json: logsJSON(c)}
 	c.Root().ErrWriter = out // so that the command's final error also goes through the non-blocking writer
 	logger := loggerFor(out, out.json, level)
