@@ -24,6 +24,7 @@ func refuseMistakes(t *testing.T) {
 		{flags: "--set image.repository=", want: "Set image.repository"},
 		{flags: "--set region.replicas=2", want: "'replicas' not allowed"},
 		{flags: "--set router.shutdownDelaySeconds=10s", want: "want integer"},
+		{flags: "--set router.env.PANGEA_SHUTDOWN_DELAY=90s", want: "use the value shutdownDelaySeconds"},
 	} {
 		if output, err := bash(render, c.edit, c.flags); err == nil || !strings.Contains(output, c.want) {
 			t.Errorf("%s%s: got %.300q, want an error with %q", c.edit, c.flags, output, c.want)
@@ -33,8 +34,10 @@ func refuseMistakes(t *testing.T) {
 
 // acceptUnusualValues also has the API server check each result, including its pod security.
 func acceptUnusualValues(t *testing.T) {
+	sh(t, "helm lint pangea-*.tgz") // Pipelines lint a chart without values.
 	for _, c := range []struct{ edit, flags, want string }{
 		{edit: `1s/^/\xef\xbb\xbf---\r\n/; s/$/\r/`, want: "containerPort: 4201"},
+		{want: "topologyKey: kubernetes.io/hostname"},
 		{edit: "s/:8081/:443/", want: "ip_unprivileged_port_start"},
 		{edit: `/nats:/d; $a nats: {url: {eu: "tls://nats.example.com:4222"}}`, want: "containerPort: 8101"},
 		{flags: `--set-json region.env.GOMEMLIMIT=1000000000`, want: `value: "1000000000"`},

@@ -32,6 +32,13 @@ spec:
   {{ $key }}: {{ toJson $value }}
   {{- end }}
   {{- end }}
+  {{- if eq $component.kind "router" }}
+  # By default the scheduler may put all routers on one node.
+  topologySpreadConstraints:
+    {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
+    - {topologyKey: {{ . }}, maxSkew: 1, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {{ toJson $component.labels }} }}
+    {{- end }}
+  {{- end }}
   containers:
     - name: {{ $component.kind }}
       image: {{ printf "%s:%s" $repository (default $root.Chart.AppVersion $values.image.tag) | quote }}
@@ -45,6 +52,9 @@ spec:
         - {name: PANGEA_POSTGRES_PASSWORD_FILE, value: /etc/postgres/password}
         {{- end }}
         {{- range $name, $value := $own.env }}
+        {{- with get (dict "PANGEA_REGION" "region.name" "PANGEA_TOPOLOGY" "topology" "PANGEA_SHUTDOWN_DELAY" "shutdownDelaySeconds" "PANGEA_DATA" "region.storage" "PANGEA_POSTGRES_PASSWORD_FILE" "postgresSecret") $name }}
+          {{- fail (printf "Remove %s from %s.env, and use the value %s: the chart sets this variable." $name $component.kind .) }}
+        {{- end }}
         - {name: {{ quote $name }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}}
         {{- end }}
       ports:

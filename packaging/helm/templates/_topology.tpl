@@ -16,7 +16,8 @@
     {{- fail (printf "Move the database password of %v to the Secret %s: the topology is stored in a ConfigMap." .name $.Values.postgresSecret) }}
   {{- end }}
 {{- end }}
-{{- $region := get $regions $name }}
+{{- /* Under `helm lint`, fail does not stop the template. */}}
+{{- $region := get $regions $name | default dict }}
 {{- if not $region }}
   {{- fail (printf "region.name is %q, but the topology has %s. Quote names that YAML reads as booleans, such as \"no\"." $name (keys $regions | sortAlpha | join ", ")) }}
 {{- end }}
@@ -36,7 +37,7 @@
 {{/* pangea.components returns, as YAML, what the templates need to know about the region and about the router. */}}
 {{- define "pangea.components" -}}
 {{- $region := include "pangea.region" . | fromYaml }}
-{{- range $kind, $address := dict "region" $region.http "router" $region.router }}
+{{- range $kind, $address := dict "region" (toString $region.http) "router" (toString $region.router) }}
 {{ $kind }}:
   kind: {{ $kind }}
   name: {{ $.Release.Name }}-{{ $kind }}
