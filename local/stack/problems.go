@@ -23,6 +23,7 @@ const (
 // witness's /world.
 type statusResponse struct {
 	region.Status
+	Version               any              `json:"version"` // shadows Status.Version, because in /world this member is a number
 	CurrentUpstreamRegion string           `json:"current"` // the region to which a router sends its clients
 	Upstreams             []routerUpstream `json:"regions"`
 }
