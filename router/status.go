@@ -13,11 +13,11 @@ import (
 
 // status is the response of /router/status.
 type status struct {
-	Region        string         `json:"region"`  // the region in which the router is located
-	Version       string         `json:"version"` // the release that the router runs
-	CurrentRegion string         `json:"current"` // the region to which clients are sent, or "none"
-	Policy        Policy         `json:"policy"`  // how distance is determined: static or measured
-	Regions       []regionStatus `json:"regions"` // all regions, sorted by configured round-trip time
+	Region        string         `json:"region"`            // the region in which the router is located
+	Version       string         `json:"version,omitempty"` // the release that the router runs
+	CurrentRegion string         `json:"current"`           // the region to which clients are sent, or "none"
+	Policy        Policy         `json:"policy"`            // how distance is determined: static or measured
+	Regions       []regionStatus `json:"regions"`           // all regions, sorted by configured round-trip time
 
 	Problems []data.Problem `json:"problems,omitempty"`
 }
