@@ -57,7 +57,7 @@ func (s *Store) Problems() []region.Problem {
 
 // internalTablesPattern is a regular expression for the names of Pangea's tables, except those of the data classes. The database
 // may contain other applications' tables too.
-const internalTablesPattern = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
+const internalTablesPattern = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness|index_catalog|index_entries_[0-9]+"
 
 // setReplicaIdentitiesSQL sets a Postgres replica identity on each table that lacks one. It skips a table that it
 // cannot alter, so that a running backup does not delay the region's start.
