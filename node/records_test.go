@@ -155,5 +155,6 @@ func deletingWorld(t *testing.T, opts regiontest.Options) *regiontest.World {
 	for _, name := range w.RegionNames() {
 		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
+	w.WaitConverged(t) // If a region stopped while only one peer had its entry, the other could not apply that peer's writes.
 	return w
 }

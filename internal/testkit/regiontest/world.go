@@ -82,8 +82,12 @@ func New(t testing.TB, opts Options) *World {
 			t.Errorf("stop toxiproxy: %v", err)
 		}
 	})
-	if !opts.ManualStart {
-		w.StartAll(t)
+	if opts.ManualStart {
+		return w
+	}
+	w.StartAll(t)
+	if len(opts.Regions) == 1 { // A region can be ready a moment before it has verified its log, which handles need.
+		Eventually(t, Timeout, func() string { return w.Status(t, opts.Regions[0]).Handles.RejectionReason })
 	}
 	return w
 }
