@@ -30,7 +30,7 @@ var owners = map[string][]string{
 var layers = [][]string{
 	{"crdt", "internal/format"},
 	{
-		"internal/build", "internal/bulk", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
+		"internal/atomicfile", "internal/build", "internal/bulk", "internal/dial", "internal/httpserver", "internal/loopback", "internal/metric", "internal/parallel", "internal/poll", "internal/progress",
 		"internal/recordpath", "internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
 	},
 	{"region", "internal/probe"},

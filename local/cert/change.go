@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/atomicfile"
 	"github.com/pangea-db/pangea/internal/textfile"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -114,8 +115,5 @@ func (d Directory) Revoke(c Certificate) error {
 	}
 	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.RevocationID, c.HolderName, c.Expires.Format(time.DateOnly))
 	// Replace the file atomically and keep it world-readable: running servers read it, possibly as another user.
-	if err := errors.Join(os.WriteFile(file+".next", lines, 0o644), os.Chmod(file+".next", 0o644)); err != nil {
-		return err
-	}
-	return os.Rename(file+".next", file)
+	return atomicfile.Write(file, lines, 0o644)
 }

@@ -1,11 +1,10 @@
 package api
 
 import (
-	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"time"
+
+	"github.com/pangea-db/pangea/internal/atomicfile"
 )
 
 const (
@@ -26,7 +25,7 @@ func (c *httpCall) setDrained() error {
 	}
 	mark := fmt.Sprintf("%t; since=%s", c.req.IsPost(), time.Now().UTC().Format(time.RFC3339Nano))
 	if file := c.api.cfg.DrainFile; file != "" {
-		if err := cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(mark), 0o600)); err != nil {
+		if err := atomicfile.Write(file, []byte(mark), 0o600); err != nil {
 			return problemNotReady.withDetail("Make the region's data directory writable, and try again: %v.", err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/atomicfile"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -41,10 +42,10 @@ func MakeAuthority(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := writeAtomically(AuthorityKeyFile(dir), key, 0o600); err != nil {
+	if err := atomicfile.Write(AuthorityKeyFile(dir), key, 0o600); err != nil {
 		return err
 	}
-	return writeAtomically(AuthorityFile(dir), certificate, 0o644)
+	return atomicfile.Write(AuthorityFile(dir), certificate, 0o644)
 }
 
 // IssueCertificate writes a new certificate and key for the identity h, signed by the CA in dir. hosts become the subject
@@ -77,7 +78,7 @@ func IssueCertificate(dir string, h Identity, hosts []string, validity time.Dura
 	if err != nil {
 		return fmt.Errorf("make the certificate of %s: %w", h, err)
 	}
-	return writeAtomically(CertificateFile(dir, h), append(certificate, key...), 0o600)
+	return atomicfile.Write(CertificateFile(dir, h), append(certificate, key...), 0o600)
 }
 
 // newCertificate generates a key and its certificate, both in PEM. If authority is nil, the certificate is self-signed.
@@ -96,23 +97,6 @@ func newCertificate(template *x509.Certificate, authority *tls.Certificate) (cer
 	}
 	key, err = x509.MarshalPKCS8PrivateKey(private)
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}), err
-}
-
-// writeAtomically replaces file by a rename, so that readers see either the old or the new content.
-func writeAtomically(file string, content []byte, mode os.FileMode) error {
-	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
-		return err
-	}
-	next, err := os.CreateTemp(filepath.Dir(file), ".next")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(next.Name())
-	_, err = next.Write(content)
-	if err = errors.Join(err, next.Chmod(mode), next.Sync(), next.Close()); err != nil {
-		return err
-	}
-	return os.Rename(next.Name(), file)
 }
 
 // ServerHosts returns the identity of each server in world, with the host names that its certificate must cover.
@@ -153,7 +137,7 @@ func CreateMissingCredentials(world *topology.Topology) (createdFiles []string, 
 		unless(CertificateFile(dir, h), func() error { return IssueCertificate(dir, h, hosts, CertificateValidity) })
 	}
 	for _, role := range UserRoles() {
-		unless(TokenFile(dir, role), func() error { return writeAtomically(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
+		unless(TokenFile(dir, role), func() error { return atomicfile.Write(TokenFile(dir, role), []byte(rand.Text()+"\n"), 0o600) })
 	}
 	slices.Sort(createdFiles)
 	return createdFiles, err

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 
+	"github.com/pangea-db/pangea/internal/atomicfile"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -44,30 +44,8 @@ func (f voteFile) SaveVote(_ context.Context, v region.Vote, revision int64) err
 	if err != nil {
 		return err
 	}
-	next := string(f) + ".next"
-	if err := writeAndSync(next, text); err != nil {
+	if err := atomicfile.Write(string(f), text, 0o600); err != nil {
 		return fmt.Errorf("save the vote: %w", err)
 	}
-	if err := os.Rename(next, string(f)); err != nil {
-		return fmt.Errorf("save the vote: %w", err)
-	}
-	return syncDir(filepath.Dir(string(f)))
-}
-
-func writeAndSync(name string, text []byte) error {
-	out, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = out.Write(text)
-	return errors.Join(err, out.Sync(), out.Close())
-}
-
-// syncDir makes a rename durable.
-func syncDir(name string) error {
-	dir, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return nil
 }
