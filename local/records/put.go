@@ -98,6 +98,8 @@ func (v *invocation) readValue() (string, error) {
 func (v *invocation) addWrites(batch *client.Batch, key, value string) error {
 	n, notInteger := strconv.ParseInt(strings.TrimSpace(value), 10, 64)
 	switch class, add := v.class, v.Bool("add"); {
+	case class == client.ClassTags && strings.Trim(value, "\r\n") == "":
+		return errors.New("there is no tag to add: give at least one that is not empty")
 	case class == client.ClassTags:
 		for tag := range strings.FieldsFuncSeq(value, func(r rune) bool { return r == '\r' || r == '\n' }) {
 			batch.AddTag(key, tag)

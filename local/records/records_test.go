@@ -99,6 +99,7 @@ func testClasses(t *testing.T) {
 		{"", "get handle k", `"claimant":"ada"`},
 		{"", "delete handle k free"},
 		{"", "get handle k", "", "does not exist"},
+		{"\n", "put tags k -", "", "no tag to add"},
 		{"", "put tags k a a,b c d"},
 		{"", "delete tags k --tag a,b"},
 		{"k\r\nk\tc\r\n", "delete tags - --tag -", "", "1 of 2 deletions"},

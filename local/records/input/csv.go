@@ -21,6 +21,7 @@ var (
 	delimiterLine = regexp.MustCompile(`^"?(?i:sep)=([\t -!#-~])"?[,;\t ]*[\r\n]`)
 	psqlFooter    = regexp.MustCompile(`^\(\d+ rows?\)\s*$`)
 	headerRule    = regexp.MustCompile(`^[-+|: ]*---[-+|: ]*[\r\n]`)
+	textFormula   = regexp.MustCompile(`^="([^"]*)"$`) // Exports for Excel write ="007", so that it keeps the zeros.
 	totalsLabel   = regexp.MustCompile(`^[,;\t ]*((Grand )?Totals?|GRAND TOTAL|TOTALS?|Sum|SUM|Summe|Gesamt):? *[,;\t]`)
 
 	errQuote = errors.New(`a quoted cell does not end with a quote; close it, and write a quote within it as ""`)
@@ -186,6 +187,8 @@ func (t *table) split(text string) ([]Cell, int, error) {
 			cell.Text, rest, ok = unquote(strings.TrimLeft(rest, " "))
 			n = lengthBefore(rest, t.delimiter)
 			ok = ok && strings.TrimSpace(rest[:n]) == ""
+		} else if strings.HasPrefix(cell.Text, "=") {
+			cell.Text = textFormula.ReplaceAllString(cell.Text, "$1")
 		} else {
 			cell.Missing = cell.Text == ""
 		}

@@ -98,6 +98,7 @@ func forms() map[string]struct{ text, want string } {
 		"totals":            {"id,a\nTotal,1\n2,2\nTotal,3\n,\n", "2:Total|1 3:2|2 4!*totals*"},
 		"quoted total":      {"id,a\n\"Total\",3", "2:Total|3"},
 		"text format":       {"id\ta\n1\t\\N\n2\t\"\\N\"", `2!*as CSV* 3:2|\N`},
+		"text formula":      {"id,a,b\n=\"007\",=A1,\"=\"\"7\"\"\"", `2:007|=A1|="7"`},
 		"pandas":            {",id\n0,7", "2:0|7"},
 		"mixed encodings":   {clean + "9,\xeb", rows + " 4!*--encoding"},
 		"duplicate header":  {"id,A b,a_b\n", `!*two columns named "a_b"*`},
