@@ -74,7 +74,7 @@ func parseFields(by []string) (fields []Field, err error) {
 		case kind != "text" && kind != "number":
 			return nil, fmt.Errorf("by has the unknown type %q: write %q, or %q if the colon is part of the name", kind, name+":number", spelled+":text")
 		case name == "" || !isPlainText(name):
-			return nil, fmt.Errorf("by has the field %q, but a name must have 1 to %d bytes and no control characters", name, maxNameBytes)
+			return nil, fmt.Errorf("by has the field %q, but a name must have 1 to %d bytes and no control characters; put one that looks like a number in quotes", name, maxNameBytes)
 		case slices.ContainsFunc(fields, func(f Field) bool { return f.Name == name }):
 			return nil, fmt.Errorf("by lists %q twice", name)
 		}
