@@ -41,13 +41,13 @@ func repeat(n int, format string) string {
 func TestImport_RefusesBadFlags(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for flags, want := range map[string]string{
-		"":                                        "not an export",
-		"--key {id}":                              "--class must be",
-		"--class prefs --key id":                  "in braces",
-		"--class prefs --key {id":                 "unmatched brace",
-		"--class prefs --key {nope}":              "nope",
-		"--class tags --key {id}":                 "needs --value",
-		"--class tags --key {id} --value n":       "write '{n}'",
+		"":                                  "not an export",
+		"--key {id}":                        "--class must be",
+		"--class prefs --key id":            "in braces",
+		"--class prefs --key {id":           "unmatched brace",
+		"--class prefs --key {nope}":        "nope",
+		"--class tags --key {id}":           "needs --value",
+		"--class tags --key {id} --value n": "write '{n}'",
 		"--class prefs --key {id} --rejects ./in": "overwrite the input",
 	} {
 		runImport(t, "id,n\n1,2\n", flags, 1, want)
