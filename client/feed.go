@@ -26,6 +26,7 @@ const (
 const (
 	errLogTrimmed = request.Reason("trimmed")
 	errNoRoute    = request.Reason("no-route")
+	errMalformed  = request.Reason("malformed") // also the response to a session that names an unknown region
 )
 
 // feedConn is one connection to GET /changes.
@@ -74,18 +75,23 @@ func (w *watchState) orderedEndpoints() []*endpoint {
 
 // connect tries each endpoint once, and returns the first change feed that opens. If the resume position has been
 // trimmed from the logs, it opens a feed of new changes instead. final is true if a retry cannot help.
-func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err error) {
-	endpoints, older, lacking := w.orderedEndpoints(), 0, false
+//
+// It prefers a region that has applied minVector. During a partition, the events of any other region would make the
+// session need both sides.
+func (w *watchState) connect(ctx context.Context, minVector string) (f *feedConn, final bool, err error) {
+	endpoints, older, lacking, behind := w.orderedEndpoints(), 0, false, false
 	for i, e := range endpoints {
 		homes := w.pinnedKeyRegions
-		switch f, err = w.openFeed(ctx, e, i == len(endpoints)-1); {
+		switch f, err = w.openFeed(ctx, e, minVector, i == len(endpoints)-1); {
 		case err == nil && homes == nil && !f.servesPinnedKeys && slices.ContainsFunc(w.pinnedKeyRegions, w.session.client.hasEndpointIn):
 			f.close()
-			return w.connect(ctx)
+			return w.connect(ctx, minVector)
 		case err == nil:
 			return f, false, nil
 		case errors.Is(err, errLogTrimmed):
 			lacking = true
+		case minVector != "" && (errors.Is(err, ErrBehind) || errors.Is(err, errMalformed)):
+			behind = true
 		case errors.Is(err, errNoRoute):
 			older, err = older+1, fmt.Errorf("%w: %s has no feed", ErrOlderBuild, e.address)
 		case errors.As(err, new(*Problem)) && outcomeOfError(err) == outcomeFinal:
@@ -94,13 +100,16 @@ func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err 
 	}
 	if lacking && w.lastEventID != "" {
 		w.lastEventID = ""
-		return w.connect(ctx)
+		return w.connect(ctx, minVector)
+	}
+	if behind {
+		return w.connect(ctx, "")
 	}
 	return nil, older == len(endpoints), err
 }
 
 // openFeed opens a change feed at the endpoint e within readTimeout. The last endpoint to try gets Config.Timeout.
-func (w *watchState) openFeed(ctx context.Context, e *endpoint, isLastEndpoint bool) (*feedConn, error) {
+func (w *watchState) openFeed(ctx context.Context, e *endpoint, minVector string, isLastEndpoint bool) (*feedConn, error) {
 	c, timeout := w.session.client, readTimeout
 	if isLastEndpoint {
 		timeout = c.cfg.Timeout
@@ -109,6 +118,9 @@ func (w *watchState) openFeed(ctx context.Context, e *endpoint, isLastEndpoint b
 	f.ctx, f.cancel = context.WithCancel(ctx)
 	f.idleTimer = time.AfterFunc(timeout, f.cancel)
 	r := request.Changes(w.prefixes, w.lastEventID)
+	if !slices.Contains(w.pinnedKeyRegions, e.hostingRegion()) { // no other region can replace the home of pinned keys
+		r.MinVector = minVector
+	}
 	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
 	resp, err := r.Open(f.ctx, c.unpooled, e.address)
 	if err != nil {

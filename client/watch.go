@@ -27,7 +27,8 @@ type Change struct {
 // given. Each change is delivered at least once. A later read in the same session sees the change, in any region.
 //
 // The first Change has Start set, which asks the application to read all watched records. When a connection ends, Watch
-// resumes from its position at any address. Start is set again if no region still has the logs from that position.
+// resumes from its position at any address, and prefers a region that has all that the session has seen. Start is set
+// again if no region still has the logs from that position.
 //
 // Changes of keys that are pinned to a region are reported only by that region. Watch therefore prefers that region,
 // and sets Start on each new connection to it. If watched keys are pinned to several regions, Watch follows only one.
@@ -67,7 +68,7 @@ type watchState struct {
 func (w *watchState) run(ctx context.Context) error {
 	deadline, served := time.Now().Add(w.session.client.cfg.Timeout), false
 	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
-		f, final, err := w.connect(ctx)
+		f, final, err := w.connect(ctx, w.session.Seen())
 		switch {
 		case final, err != nil && !served && time.Now().After(deadline):
 			return err

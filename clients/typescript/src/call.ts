@@ -75,7 +75,8 @@ export class Call {
       if (step === "refused") refusals.push(result);
     }
     const refusal =
-      refusals.find((e) => isProblem(e, "index-building")) ?? refusals.find((e) => e instanceof ProblemError);
+      refusals.find((e) => isProblem(e, "index-building", "trimmed")) ??
+      refusals.find((e) => e instanceof ProblemError);
     if (!this.#destination && (refusal || refusals.length === endpoints.length)) throw refusal ?? refusals[0]!;
   }
 
@@ -92,8 +93,12 @@ export class Call {
     if (this.request.region && atHome.length === 0) {
       throw new UnavailableError(`Only the region ${this.#home} can serve this. Add one of its addresses.`);
     }
-    const preferred = all.filter((e) => !e.failedRecently && e.region && this.request.prefer?.includes(e.region));
+    const preferred = all.filter((e) => !e.failedRecently && this.#prefers(e));
     return atHome.length > 0 ? atHome : [...new Set([...preferred, ...all])];
+  }
+
+  #prefers({ region = "" }: Endpoint): boolean {
+    return this.request.prefer?.includes(region) ?? false;
   }
 
   async #attempt(endpoint: Endpoint, isLast: boolean): Promise<Reply | Error> {
@@ -136,7 +141,8 @@ export class Call {
     const { request, deadline } = this;
     const { vector } = this.context;
     const seen = vector.toString();
-    const headers = { "x-min-version-vector": seen || undefined, "x-only-region": region, ...request.headers };
+    const minimum = seen && !this.#prefers(endpoint) ? seen : undefined;
+    const headers = { "x-min-version-vector": minimum, "x-only-region": region, ...request.headers };
     let timeout = request.write || isLast ? Infinity : READ_ATTEMPT_MS;
     if (request.repeatable) timeout = this.#repeatableTimeout;
     const begun = performance.now();
@@ -147,7 +153,7 @@ export class Call {
       const isSnapshot = !request.write && !request.purpose && !request.path.startsWith("/handle/");
       if (isSnapshot && response.status === 200) vector.shorten(seen, received);
       // During a partition, adding the vector of a region that refuses would leave no region able to serve the session.
-      if (response.status !== 503) vector.merge(received);
+      if (response.status !== 503 && request.purpose !== "feed") vector.merge(received);
       return response;
     } catch (error) {
       const took = performance.now() - begun;
@@ -171,6 +177,7 @@ export class Call {
     if (!(error instanceof ProblemError)) return "next";
     if (isProblem(error, "rights-away", "index-building", "no-index", "trimmed")) return "refused";
     if (error.code === "absent" && this.request.path.startsWith("/erasures/")) return "refused";
+    if (error.code === "not-caught-up" && this.request.purpose === "feed") return "refused";
     if (isProblem(error, "not-ready", "no-region-ready", "not-caught-up", "other-region")) return "next";
     if (error.code === "pinned" && error.problem.home && !this.#bound) {
       world.learnHome(error.problem);

@@ -21,7 +21,7 @@ export interface Request extends HttpRequest {
   keys?: readonly string[];
   /** The only region to ask. */
   region?: string;
-  /** The regions to ask first. */
+  /** The regions to ask first, even if they lack what the session has seen. */
   prefer?: readonly string[];
   /** The number of lines that an NDJSON response must have. */
   lines?: number;

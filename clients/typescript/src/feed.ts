@@ -68,9 +68,10 @@ export class Feed {
     }
   }
 
-  async #connect(): Promise<Reply> {
+  /** Prefers a region that can serve the session. Events from across a partition would make it need both sides. */
+  async #connect(anyRegion = false): Promise<Reply> {
     const path = withQuery("/changes", { prefix: this.options.prefixes });
-    const headers = { "last-event-id": this.#lastID, "x-min-version-vector": undefined };
+    const headers = { "last-event-id": this.#lastID, ...(anyRegion && { "x-min-version-vector": undefined }) };
     const prefer = this.#homes;
     try {
       const reply = await send(this.context, { method: "GET", path, headers, prefer, purpose: "feed" }, this.options);
@@ -79,10 +80,11 @@ export class Feed {
       reply.stream.destroy();
       await Promise.all(this.#homes.map((home) => this.context.world.reaches(home, this.options.signal)));
     } catch (error) {
+      if (!anyRegion && isProblem(error, "not-caught-up", "malformed")) return this.#connect(true);
       if (!this.#lastID || !isProblem(error, "trimmed")) throw error;
       this.#lastID = undefined;
     }
-    return this.#connect();
+    return this.#connect(anyRegion);
   }
 
   #isHome({ headers }: Reply): boolean {
@@ -94,7 +96,10 @@ export class Feed {
     this.options.signal?.addEventListener("abort", close);
     try {
       // Changes of pinned keys are not replayed.
-      if (this.#lastID && this.#isHome(reply)) yield { start: true, version: this.#lastID };
+      if (this.#lastID && this.#isHome(reply)) {
+        this.context.vector.merge(reply.headers["x-version-vector"]);
+        yield { start: true, version: this.#lastID };
+      }
       for await (const { event, data, id: version = "" } of events(reply.stream)) {
         if (this.#ended) return;
         this.#lastID = version || this.#lastID;

@@ -178,14 +178,16 @@ class Call:
             timeout = min(timeout, self.claim_timeout)
         elif not request.write and not last:
             timeout = min(timeout, _READ_TIMEOUT)
-        headers = request.headers | self.scope.trace | {"X-Min-Version-Vector": seen, "X-Only-Region": self.only_region}
+        if request.stream and endpoint.region == self.home:  # No other region reports changes of its pinned keys.
+            seen = ""
+        headers = {"X-Min-Version-Vector": seen, "X-Only-Region": self.only_region} | self.scope.trace | request.headers
         request = replace(request, headers={name: value for name, value in headers.items() if value})
         route = re.split("[/?]", request.path)[1]
         began, status, region = time.monotonic(), None, endpoint.region
         try:
             response = await self.world.send(endpoint, request, timeout)
             status, region = response.status_code, response.headers.get("X-Served-By", region)
-            if response.is_success:
+            if response.is_success and not request.stream:
                 covers = not request.write and route != "handle"
                 self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
             return response
@@ -236,7 +238,11 @@ class Call:
             self.excluded.add(endpoint)
             if not await self.world.endpoints_in(self.home, self.deadline):
                 raise error
-        elif name in _TRY_EACH_ONCE or (name == "absent" and request.path.startswith("/erasures/")):
+        elif (
+            name in _TRY_EACH_ONCE
+            or (name == "absent" and request.path.startswith("/erasures/"))
+            or (name == "not-caught-up" and request.stream)
+        ):
             self.last_round = True
         elif name not in _TRY_NEXT and error.status != 429 and not is_ambiguous(error):
             if error.status != 503:

@@ -81,13 +81,23 @@ async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str]
                 return
 
 
+async def _connect(scope: Scope, request: Request, last_id: str) -> httpx.Response:
+    """Prefer a region that can serve the session. Events from across a partition would make it need both sides."""
+    headers = {"Last-Event-ID": last_id}
+    try:
+        return (await scope.call(replace(request, headers=headers))).response
+    except ProblemError as error:
+        if error.name not in ("not-caught-up", "malformed"):
+            raise
+    return (await scope.call(replace(request, headers=headers | {"X-Min-Version-Vector": ""}))).response
+
+
 async def changes(scope: Scope, prefixes: list[str], last_id: str) -> AsyncGenerator[Change, None]:
     request = Request("GET", "/changes" + query_string({"prefix": prefixes}), keys=prefixes, stream=True)
     connected = False
     while not scope.world.closed:
-        request.headers = {"Last-Event-ID": last_id}
         try:
-            response = (await scope.call(request)).response
+            response = await _connect(scope, request, last_id)
         except (ProblemError, UnreachableError) as error:
             status = error.status if isinstance(error, ProblemError) else 503
             if status == 410 and last_id:
@@ -103,6 +113,7 @@ async def changes(scope: Scope, prefixes: list[str], last_id: str) -> AsyncGener
                     request.region = homes[0]
                     continue
                 if at_home and last_id:  # Changes of pinned keys are not replayed.
+                    scope.vector.merge(response.headers.get("X-Version-Vector", ""))
                     yield Change(last_id, start=True)
                 async for event in events:
                     if scope.world.closed:
