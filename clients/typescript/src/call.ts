@@ -112,6 +112,7 @@ export class Call {
       region = await this.#onlyRegion(endpoint);
       response = await this.#send(endpoint, region, isLast);
       const reply = { ...parseReply(request, response), retried: this.#destination !== undefined };
+      for (const line of request.lines ? reply.lines : []) this.context.world.learnHome(line);
       if (this.named) this.named.destination = { endpoint, region };
       return reply;
     } catch (thrown) {

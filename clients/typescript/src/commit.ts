@@ -13,10 +13,7 @@ async function sendLines(context: Context, lines: readonly Line[], route: Partia
   const conditional = lines.some((line) => line.conditional);
   const request = { method: "POST", path: "/batch", body, conditional, lines: lines.length, ...route };
   const reply = await sendWrite(context, request, options);
-  for (const result of reply.lines) {
-    context.vector.merge(result.version_vector);
-    context.world.learnHome(result);
-  }
+  for (const result of reply.lines) context.vector.merge(result.version_vector);
   return lines.map((line, i) => resultOf(line, reply.lines[i]!, reply.retried));
 }
 

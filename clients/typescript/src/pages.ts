@@ -80,7 +80,6 @@ export async function readMany(
   let { lines } = await send(context, request, options);
   const pinned = lines.find(({ status }) => status === 421);
   if (pinned?.home && (await context.world.reaches(pinned.home, options?.signal))) {
-    context.world.learnHome(pinned);
     ({ lines } = await send(context, { ...request, region: pinned.home }, options));
   }
   return lines.map((line, i) => {

@@ -5,24 +5,25 @@ import type { Context, Reply, Request } from "./exchange.js";
 import type { CallOptions, WriteOptions } from "./options.js";
 import { Deadline } from "./time.js";
 import { recordMembers } from "./wire.js";
+import type { NamedWrite } from "./world.js";
 
 export function deadlineOf({ world }: Context, { timeout = world.defaults.timeout, signal }: CallOptions): Deadline {
   return new Deadline(timeout, signal);
 }
 
-function traced(request: Request, { trace }: CallOptions): Request {
-  return {
-    ...request,
-    headers: { ...request.headers, traceparent: trace?.traceparent, tracestate: trace?.tracestate },
-  };
+/** Sends a request. Calls of the same named write run in turn. */
+export function send(context: Context, request: Request, options: CallOptions = {}, named?: NamedWrite) {
+  const deadline = deadlineOf(context, options);
+  const { traceparent, tracestate } = options.trace ?? {};
+  const headers = { ...request.headers, traceparent, tracestate };
+  const run = () => new Call(context, { ...request, headers }, deadline, named).run();
+  if (!named) return run();
+  const reply = deadline.wait(named.idle).then(run, (cause) => Promise.reject(new UnknownOutcomeError(cause)));
+  named.idle = Promise.allSettled([named.idle, reply]).then(() => {});
+  return reply;
 }
 
-/** Sends a request that takes no idempotency key. */
-export function send(context: Context, request: Request, options: CallOptions = {}): Promise<Reply> {
-  return new Call(context, traced(request, options), deadlineOf(context, options)).run();
-}
-
-/** Sends a write with its options. Calls with the same idempotency key run in turn. */
+/** Sends a write with its options and an idempotency key. */
 export function sendWrite(context: Context, request: Request, options: WriteOptions = {}): Promise<Reply> {
   const { idempotencyKey, ack = context.world.defaults.ack } = options;
   const { expires, if_match, if_none_match } = recordMembers(options);
@@ -36,15 +37,6 @@ export function sendWrite(context: Context, request: Request, options: WriteOpti
     ...request.headers,
   };
   const conditional = Boolean(request.conditional || options.ifMatch || options.ifAbsent);
-  const write = { ...request, headers, conditional, write: true };
-  if (!idempotencyKey) return send(context, write, options);
-
-  const deadline = deadlineOf(context, options);
-  const named = context.world.namedWrite(`${idempotencyKey}\n${request.region ?? ""}`);
-  const reply = deadline.wait(named.idle).then(
-    () => new Call(context, traced(write, options), deadline, named).run(),
-    (cause) => Promise.reject(new UnknownOutcomeError(cause)),
-  );
-  named.idle = Promise.allSettled([named.idle, reply]).then(() => {});
-  return reply;
+  const named = idempotencyKey ? context.world.namedWrite(`${idempotencyKey}\n${request.region ?? ""}`) : undefined;
+  return send(context, { ...request, headers, conditional, write: true }, options, named);
 }

@@ -91,16 +91,14 @@ export class World {
     this.#endpoints = addresses.map((address) => new Endpoint(new URL(address).origin, this.transport));
   }
 
-  /** Returns the endpoints in the order in which to try them. Given a region, it omits those known to be elsewhere. */
-  endpoints(region?: string): Endpoint[] {
-    return this.#endpoints
-      .filter((endpoint) => !region || (endpoint.region ?? region) === region)
-      .sort((a, b) => Number(a.failedRecently) - Number(b.failedRecently));
+  /** Returns the endpoints in the order in which to try them. */
+  endpoints(): Endpoint[] {
+    return [...this.#endpoints].sort((a, b) => Number(a.failedRecently) - Number(b.failedRecently));
   }
 
   /** Reports whether an address is in the region. It asks those whose region is not known yet. */
   async reaches(region: string, signal?: AbortSignal): Promise<boolean> {
-    for (const endpoint of this.endpoints(region)) {
+    for (const endpoint of this.endpoints()) {
       if (!endpoint.region) await endpoint.check(Infinity, new Deadline(PROBE_MS, signal)).catch(() => {});
       if (endpoint.region === region) return true;
     }

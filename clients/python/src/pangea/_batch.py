@@ -12,6 +12,8 @@ from ._types import Expiry, Json, Kind, LineOptions, Record, WriteOptions, parse
 from ._wire import Request, check_options, edit_members, encode, is_conditional, line_members, write_request
 from .errors import PangeaError, ProblemError, _unknown
 
+_FINAL = ("pinned", "not-acknowledged", "idempotency-key-reused")  # These hold for earlier attempts too.
+
 
 class Batch:
     """Writes for `Session.batch` or `Session.atomic`. The methods mirror those of a session, and can be chained."""
@@ -82,23 +84,15 @@ class Batch:
         return self._append("stock.set", key, {}, value=units, restock=restock)
 
 
-def _pinnable_keys(lines: list[Json]) -> list[str]:
-    return [line["key"] for line in lines if not (line.get("op") or line["class"]).startswith("handle")]
-
-
 async def _send(scope: Scope, request: Request, lines: list[Json], deadline: float) -> list[Record]:
     request = replace(request, body=b"".join(encode(line) + b"\n" for line in lines), lines=len(lines))
-    request.keys = _pinnable_keys(lines)
+    request.keys = [line["key"] for line in lines if not (line.get("op") or line["class"]).startswith("handle")]
     request.conditional |= any(map(is_conditional, lines))
     reply = await scope.call(request, deadline)
     records = [parse_record({"key": line["key"]} | result) for line, result in zip(lines, reply.lines, strict=True)]
     for i, record in enumerate(records):
         error = record.error
-        if not isinstance(error, ProblemError) or error.name in (
-            "pinned",
-            "not-acknowledged",
-            "idempotency-key-reused",
-        ):
+        if not isinstance(error, ProblemError) or error.name in _FINAL:
             continue
         if request.write and (reply.in_doubt or is_ambiguous(error)):
             records[i] = replace(record, error=_unknown(error))

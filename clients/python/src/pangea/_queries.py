@@ -12,11 +12,7 @@ from ._batch import send_lines
 from ._call import Scope
 from ._types import Ack, Change, Conflict, Erasure, Kind, Matched, Record, TagQuery
 from ._wire import Request, path_of, query_string, segment
-from .errors import (
-    NotFoundError,
-    ProblemError,
-    UnreachableError,
-)
+from .errors import NotFoundError, ProblemError, UnreachableError
 
 
 class BaseSession:

@@ -14,14 +14,8 @@ from . import _wire
 from ._batch import Batch, send_atomic, send_lines
 from ._queries import QuerySession
 from ._types import Ack, Expiry, Json, Kind, Record, TagQuery, WriteOptions
-from ._wire import Request, encode, path_of, query_string, segment, write_request
-from .errors import (
-    ConditionError,
-    NotAcknowledgedError,
-    NotFoundError,
-    PangeaError,
-    _unknown,
-)
+from ._wire import Request, encode, path_of, query_string, write_request
+from .errors import ConditionError, NotAcknowledgedError, NotFoundError, PangeaError, _unknown
 
 _MAX_EDIT_BYTES = 256 << 10
 _EDIT_PART_CHARS = 40_000  # A character takes up to six bytes in JSON.
@@ -32,16 +26,14 @@ class AsyncSession(QuerySession):
     """One user's view of the data, which never goes back in time in any region."""
 
     async def _read(self, kind: Kind, key: str, query: str = "", etag: str = "") -> Record:
-        request = Request("GET", f"{path_of(kind)}/{segment(key)}{query}", keys=[] if kind == "handle" else [key])
+        request = Request("GET", path_of(kind, key) + query, keys=[] if kind == "handle" else [key])
         if etag:
             request.headers["If-None-Match"] = '"' + _wire.check_header("etag", etag).strip('"') + '"'
         return (await self._scope.call(request)).record(key)
 
     async def _write(self, method: str, kind: Kind, key: str, verb: str, body: Any, options: WriteOptions) -> Record:
         content = b"" if method == "DELETE" or verb == "/expire" else encode(body)
-        request = write_request(
-            method, f"{path_of(kind)}/{segment(key)}{verb}", content, options, self._scope.world.ack
-        )
+        request = write_request(method, path_of(kind, key) + verb, content, options, self._scope.world.ack)
         request.keys = [] if kind == "handle" else [key]
         if kind == "tags":
             request.headers["Prefer"] = "return=minimal"

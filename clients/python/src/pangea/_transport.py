@@ -123,9 +123,7 @@ class AsyncTransport:
         async with contextlib.aclosing(response):
             yield response.aiter_bytes()
 
-    @staticmethod
-    async def sleep(seconds: float) -> None:
-        await asyncio.sleep(seconds)
+    sleep = staticmethod(asyncio.sleep)
 
 
 Transport = BlockingTransport | AsyncTransport

@@ -86,10 +86,10 @@ def segment(key: str) -> str:
     return quote(key, safe="")
 
 
-def path_of(kind: Kind) -> str:
+def path_of(kind: Kind, *keys: str) -> str:
     if kind not in get_args(Kind):
         raise ValueError(f"The class {kind!r} is unknown. Use one of {', '.join(get_args(Kind))}.")
-    return f"/{kind}"
+    return "/".join(["", kind, *map(segment, keys)])
 
 
 def query_string(parameters: Mapping[str, Any]) -> str:
