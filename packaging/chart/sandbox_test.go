@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/local/apt"
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
@@ -34,9 +35,9 @@ func runInSandbox(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Fatal("Run this test as root: it creates namespaces.")
 	}
-	for _, program := range []string{"ip", "nft", "setpriv", "openssl", "curl"} {
+	for program, from := range map[string]string{"ip": "iproute2", "nft": "nftables", "setpriv": "util-linux", "openssl": "openssl", "curl": "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Fatalf("Install iproute2, nftables, util-linux, openssl and curl: %v.", err)
+			must(t, apt.Install(t.Context(), from))
 		}
 	}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
