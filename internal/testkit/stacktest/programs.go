@@ -39,7 +39,7 @@ var buildProgramsOnce = sync.OnceValues(func() (dir string, err error) {
 	if out, err := exec.Command("go", "build", "-o", pangea, "github.com/pangea-db/pangea/cmd/pangea").CombinedOutput(); err != nil {
 		return dir, fmt.Errorf("build pangea: %w\n%s", err, out)
 	}
-	for _, name := range []string{"region", "router", "witness", "chaos", "toxiproxy-server"} {
+	for _, name := range []string{"region", "router", "witness", "gen", "chaos", "toxiproxy-server"} {
 		if err := os.Symlink("pangea", filepath.Join(dir, name)); err != nil {
 			return dir, err
 		}
