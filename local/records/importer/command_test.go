@@ -48,6 +48,7 @@ func TestImport_RefusesBadFlags(t *testing.T) {
 		"--class prefs --key {nope}":        "nope",
 		"--class tags --key {id}":           "needs --value",
 		"--class tags --key {id} --value n": "write '{n}'",
+
 		"--class prefs --key {id} --rejects ./in": "overwrite the input",
 	} {
 		runImport(t, "id,n\n1,2\n", flags, 1, want)

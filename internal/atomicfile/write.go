@@ -1,4 +1,3 @@
-// Package atomicfile replaces files so that neither a reader nor a crash finds a partial one.
 package atomicfile
 
 import (

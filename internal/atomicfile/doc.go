@@ -1,0 +1,2 @@
+// Package atomicfile replaces files so that neither a reader nor a crash finds a partial one.
+package atomicfile
