@@ -310,7 +310,7 @@ tasks:
     deps: [build]
     cmds:
       - '"{{.BIN}}/pangea" postgres'
-      - go test -tags upgrade -count 1 -timeout 20m -v ./local/upgrade
+      - go test -tags upgrade -count 1 -timeout 20m -v ./tests/upgrade
 
   test:erase:
     desc: Follow `pangea erase --wait` to its end, in a world whose third region is away at first; 1 minute
@@ -324,7 +324,7 @@ tasks:
     deps: [build]
     cmds:
       - '"{{.BIN}}/pangea" postgres'
-      - go test -tags expiry -count 1 -timeout 40m -v ./local/expiry {{.CLI_ARGS}}
+      - go test -tags expiry -count 1 -timeout 40m -v ./tests/expiry {{.CLI_ARGS}}
 
   test:records:
     desc: Update one profile from 16 clients, page a set of a million, and claim 100,000 handles in batches; on an idle machine
@@ -343,7 +343,7 @@ tasks:
     desc: Run the commands of docs/migrate.md, kill imports, and import 200,000 users (or PANGEA_MIGRATE_USERS); on an idle machine with psql
     cmds:
       - go run ./local/postgres/ensure
-      - go test -tags migrate -count 1 -timeout 30m -v ./local/records/migratetest {{.CLI_ARGS}}
+      - go test -tags migrate -count 1 -timeout 30m -v ./tests/migrate {{.CLI_ARGS}}
 
   test:clients:
     desc: Play the same faults with the Go, TypeScript and Python clients, install their packages, and test examples/social in three regions
@@ -358,7 +358,7 @@ tasks:
     deps: [build]
     cmds:
       - '"{{.BIN}}/pangea" postgres'
-      - go test -tags overload -count 1 -timeout 15m -v ./local/overload {{.CLI_ARGS}}
+      - go test -tags overload -count 1 -timeout 15m -v ./tests/overload {{.CLI_ARGS}}
 
   test:versions:
     desc: Run the tests of databases with Postgres 16 to 18, and those of clusters with older servers of NATS; fetches all; 8 minutes; needs micromamba

@@ -12,10 +12,10 @@ import (
 
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // BenchmarkConsume_Backlog is the way of one entry from a full stream to the writer: no

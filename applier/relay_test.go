@@ -14,9 +14,9 @@ import (
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 var (

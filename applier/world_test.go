@@ -14,13 +14,13 @@ import (
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
-	"github.com/pangea-db/pangea/internal/testkit/linktest"
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/linktest"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }

@@ -9,8 +9,8 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestWorld_PartitionIsInjectedAndHealed(t *testing.T) {

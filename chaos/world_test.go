@@ -14,9 +14,9 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/linktest"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/linktest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // shop is a world for atomic batches. Keys with the prefix gdpr: stay in eu, those with ccpa: in us.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // route is addresses by which the way to us goes over a wire.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Released structs convert to their released layouts, so unkeyed literals and comparisons of them still compile.

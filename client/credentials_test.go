@@ -16,10 +16,10 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	problems "github.com/pangea-db/pangea/internal/problem"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // guarded is a server that admits as a region does, and counts what it has admitted.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func clientOf(t *testing.T, cfg client.Config, addresses ...string) *client.Client {

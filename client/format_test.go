@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // build is an address whose build a test changes, while the connections stay, as they do with a proxy.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestSession_QueriesAnIndex(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // delayFirstWrite returns a session whose first attempt of a write gets no response, and is held back. deliver passes that attempt

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // BenchmarkList_AMillionKeys reports the median time of the first and of the last hundred pages of 100 records.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Who writes a key that is pinned to eu is sent there once, and then goes there by himself.

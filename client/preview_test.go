@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A preview writes nothing, and has the counts that the erasure then has.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestRecords(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	problems "github.com/pangea-db/pangea/internal/problem"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A user edits the version that he has read, while others go on with the text. Once that version is garbage-collected he gets the

@@ -12,8 +12,8 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 const updaters = 16

@@ -10,9 +10,9 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestWatch(t *testing.T) {

@@ -12,13 +12,13 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/cli/verify"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
-	"github.com/pangea-db/pangea/local/verify"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // world is a stack of its own, with what is done to it.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/lab"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // One that cannot be completed is named in the end, and does not keep others from being

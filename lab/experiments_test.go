@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // Each experiment starts a fresh stack of real programs, loads it for some seconds, leaves

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/lab"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestExperiments_RefuseWhatCannotBeRecorded(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // The worlds' Postgres ends with this process.

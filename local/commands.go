@@ -1,6 +1,6 @@
-// Package local implements the commands that run all regions on this machine (up, demo, down, clean, boards, postgres,
-// compose). It also implements the operator's commands, which apply to remote deployments too (status, logs, psql,
-// verify, world, cert, drain, erase, stock). It is not a stable API.
+// Package local implements the commands for the stack on this machine: up, demo, down, clean, logs, psql, boards,
+// postgres, sandbox, compose, and those that change its regions. The commands that work on any deployment are in the
+// folder cli. It is not a stable API.
 package local
 
 import (
@@ -11,17 +11,25 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/operator"
+	"github.com/pangea-db/pangea/cli/program"
+	"github.com/pangea-db/pangea/cli/status"
+	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/local/stack"
 )
 
 // Commands returns LocalStackCommands followed by OperatorCommands.
 func Commands() []*cli.Command { return append(LocalStackCommands(), OperatorCommands()...) }
 
-// OperatorCommands returns the operator's commands, which apply both to the local stack and to regions deployed on other
-// machines.
+// OperatorCommands returns the commands that inspect and change a running world.
 func OperatorCommands() []*cli.Command {
-	return []*cli.Command{statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand()}
+	showStatus := WithStack(func(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+		return status.Show(ctx, c, s.Status, status.Ready)
+	})
+	return []*cli.Command{
+		status.Command(showStatus), logsCommand(), psqlCommand(), operator.VerifyCommand(), worldCommand(),
+		operator.CertCommand(), operator.DrainCommand(), operator.EraseCommand(), operator.StockCommand(),
+	}
 }
 
 func RootFlag() cli.Flag {
@@ -32,8 +40,8 @@ func RootFlag() cli.Flag {
 // command has no ArgsUsage.
 func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
-		if c.ArgsUsage == "" && c.Args().Present() {
-			return fmt.Errorf("%s takes no arguments, and got %q", c.Name, c.Args().First())
+		if err := terminal.RejectUnexpectedArgs(c); err != nil {
+			return err
 		}
 		s, err := stack.Open(c.String("root"))
 		if err != nil {

@@ -9,7 +9,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
+	"github.com/pangea-db/pangea/cli/status"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/local/stack"
@@ -59,7 +60,7 @@ func runUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	if c.Bool("json") {
-		return showStatus(ctx, c, s, stack.StateReady, stack.StateDegraded)
+		return status.Show(ctx, c, s.Status, status.Ready, status.Degraded)
 	}
 	printWelcome(c.Root().Writer, s)
 	return nil

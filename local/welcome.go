@@ -3,14 +3,12 @@ package local
 import (
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 
+	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -18,7 +16,7 @@ import (
 
 // renderAddressTable renders a table of the addresses that clients and operators use.
 func renderAddressTable(topo *topology.Topology) string {
-	t := newTable(nil, "", "router", "region", "nats", "nats monitor", "postgres")
+	t := terminal.NewTable(nil, "", "router", "region", "nats", "nats monitor", "postgres")
 	for _, r := range topo.Regions {
 		monitor := "http://" + r.NATSMonitor
 		if topo.TrustPath != "" && !topo.Insecure {
@@ -55,7 +53,7 @@ func printWelcome(out io.Writer, s *stack.Stack) {
 func printLoginHint(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
-			formatPathForShell(trust.AuthorityFile(dir)), formatPathForShell(filepath.Dir(trust.TokenFile(dir, trust.RoleReader))))
+			terminal.ShellPath(trust.AuthorityFile(dir)), terminal.ShellPath(filepath.Dir(trust.TokenFile(dir, trust.RoleReader))))
 	}
 }
 
@@ -66,31 +64,5 @@ func curlCommand(world *topology.Topology, role trust.Role) string {
 	if dir == "" {
 		return "curl"
 	}
-	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, formatPathForShell(trust.AuthorityFile(dir)), formatPathForShell(trust.TokenFile(dir, role)))
-}
-
-var shellSafePathPattern = regexp.MustCompile(`^[\w./][\w./-]*$`)
-
-// formatPathForShell formats path for pasting into a shell: relative to the working directory if it is below it, and quoted if
-// necessary.
-func formatPathForShell(path string) string {
-	if here, err := os.Getwd(); err == nil {
-		if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
-			path = below
-		}
-	}
-	if shellSafePathPattern.MatchString(path) {
-		return path
-	}
-	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
-}
-
-// newTable returns a table in the style of all commands. Its Render method also prints the table to out, unless out is
-// nil.
-func newTable(out io.Writer, header ...any) table.Writer {
-	t := table.NewWriter()
-	t.SetOutputMirror(out)
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(header)
-	return t
+	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, terminal.ShellPath(trust.AuthorityFile(dir)), terminal.ShellPath(trust.TokenFile(dir, role)))
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // X-Ack: peer and all respond once one, or every, peer has the write in its database.

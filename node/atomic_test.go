@@ -6,8 +6,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 const atomicBatch = "/batch?atomic=true"

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // TestRestore_AWholeWorldFromOneBackup: all regions are lost, and one of them had a backup. The

@@ -7,7 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // stall keeps a region's database from committing entries of a log until release is called, as a

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // eu's database and stream are gone. It comes back empty under a new epoch, joins a

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // One client claims 100,000 handles of all owners in us, one plain batch after another, over the round trips of the

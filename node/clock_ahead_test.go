@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The clock of us is an hour ahead for a moment, as after a bad response of an NTP server, and is

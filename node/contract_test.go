@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Conditions, pages of sets, durations, keys with slashes and handles in plain batches behave as docs/api.md says, for

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Random writes of every class in every region, while links are cut and healed,

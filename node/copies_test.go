@@ -5,8 +5,8 @@ import (
 	"os/exec"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // copyFiles keeps the files of a region that does not run, database and stream, for

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The database of us stops, in order and by kill -9, under load: writes and reads there

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // databaseDisk has room for an empty database and the load of a test.

@@ -10,9 +10,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/router"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // ap was taken out of topology.yaml, and its name is in every response. The clients of us, who send

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // us's stream gives eu everything again, over and over, while us writes; sometimes

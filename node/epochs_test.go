@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // After 500 epochs the vector of a header leaves out what the others in it imply. So it fits a cookie, also after a text was

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // endIn is a time from now, as X-Expires has it.

@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // One write is followed through all regions by where it was made: origin, epoch and seq.

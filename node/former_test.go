@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // restarts is what a thousand restarts of us while a peer is away leave in a database of us,

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A region that comes back over a slow link shows nothing before it has what the

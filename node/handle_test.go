@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/gen/linear"
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Clients of all regions claim, release and read a few handles at once while links

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A request under a used Idempotency-Key is refused if it differs in If-Match or in the kind of X-Expires. It is replayed if only the

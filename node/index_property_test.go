@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // indexedWorld makes random writes, and compares queries with the oracle.

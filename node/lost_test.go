@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // eu has seen what ap wrote, and us has not, when eu writes. Then eu and ap lose all they

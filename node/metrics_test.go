@@ -7,8 +7,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil/promlint"
 
-	"github.com/pangea-db/pangea/internal/testkit/boardtest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/boardtest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // What promtool check metrics would say, and every measure that boards and alerts rely on.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func claimLine(name, claimant string) string {

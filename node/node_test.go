@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestMain(m *testing.M) {

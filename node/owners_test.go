@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The owners of handles, or their shards, are changed in topology.yaml, and the regions restarted one after the

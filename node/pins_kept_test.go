@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The home joins the snapshot of a region that has none of its pinned keys, though it had applied the log that they are withheld

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // waitPut repeats a write of a profile until it has a status.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // An erasure replaces the stream of us after its backup. us is then restored while no peer can be reached, and gets all later

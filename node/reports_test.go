@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // reportsAsLists fails unless the view of each class has, in rows that are not hidden, what a list has.

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // partitionEntries is small, so that a test fills several partitions of a log.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 func TestSet_WritesTheDifferenceOnce(t *testing.T) {

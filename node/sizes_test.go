@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // BenchmarkBytes measures the bytes that docs/sizing.md calculates with. One region writes new records with random keys of 24 bytes, and

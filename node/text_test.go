@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func splice(insert string) string { return fmt.Sprintf(`{"insert":%q}`, insert) }

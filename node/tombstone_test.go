@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The tombstone of a removed field goes once every peer has it, everywhere, and the

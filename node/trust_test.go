@@ -17,15 +17,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/router"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // secureWorld is two regions, a witness and a router, with TLS only.

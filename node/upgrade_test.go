@@ -18,8 +18,8 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/pangea-db/pangea/internal/format"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The regions are upgraded one after the other from a build that does not know texts. They follow each other all the time,

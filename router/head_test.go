@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/idletest"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/idletest"
 )
 
 // realAPI has a real region's API take the place of an actor, with a state of its own.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/boardtest"
+	"github.com/pangea-db/pangea/tests/kit/boardtest"
 )
 
 func TestMetrics_AreThoseOfTheBoards(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 // TestOwnRoutes_AreThoseOfTheDescription: every one, and no other. The console has its own test.

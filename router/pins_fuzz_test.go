@@ -10,11 +10,11 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // Routers and regions each read paths and lines. If the router at the home of a prefix lets a request go to another region, that

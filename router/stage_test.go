@@ -17,9 +17,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/shipper"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // BenchmarkShip is the way of one entry from its commit to JetStream's acknowledgement,

@@ -14,9 +14,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pangea-db/pangea/chaos/links"
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
-	"github.com/pangea-db/pangea/internal/testkit/linktest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/linktest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/chaos/script"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // A scenario is refused as a misuse, or means the same when its steps are written down again. So does a mix. Nothing is played.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/script"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestPlay_OnARealStack(t *testing.T) {

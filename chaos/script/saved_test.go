@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/chaos"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A region meets an older database, while it runs or as it starts: it ends its log, and gets back from its

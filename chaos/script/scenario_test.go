@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/chaos/script"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

@@ -16,8 +16,8 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/client/pangeatest"
 	"github.com/pangea-db/pangea/internal/poll"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

@@ -20,11 +20,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 var driverNames = flag.String("drivers", "go,typescript,python,asyncio", "the drivers that play the scenarios")

@@ -2,8 +2,8 @@
 package main
 
 import (
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/cmd/gen/command"
-	"github.com/pangea-db/pangea/internal/program"
 )
 
 func main() { program.Main(command.New()) }

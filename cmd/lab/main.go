@@ -2,7 +2,7 @@
 package main
 
 import (
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/lab"
 )
 

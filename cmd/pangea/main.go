@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
 )
 
 func main() { program.Main(commandForExecutableName(filepath.Base(os.Args[0]))) }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/probe"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // Each service listens where topology.yaml has it listen, whatever address others dial, and notifies systemd when it does.

@@ -5,6 +5,9 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/importer"
+	"github.com/pangea-db/pangea/cli/program"
+	"github.com/pangea-db/pangea/cli/records"
 	chaos "github.com/pangea-db/pangea/cmd/chaos/command"
 	gen "github.com/pangea-db/pangea/cmd/gen/command"
 	region "github.com/pangea-db/pangea/cmd/region/command"
@@ -12,13 +15,10 @@ import (
 	"github.com/pangea-db/pangea/cmd/toxiproxy"
 	"github.com/pangea-db/pangea/cmd/witness"
 	"github.com/pangea-db/pangea/internal/build"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/lab"
 	"github.com/pangea-db/pangea/lab/bench"
 	"github.com/pangea-db/pangea/lab/nemesis"
 	"github.com/pangea-db/pangea/local"
-	"github.com/pangea-db/pangea/local/records"
-	"github.com/pangea-db/pangea/local/records/importer"
 )
 
 const description = `In an empty folder:

@@ -13,8 +13,8 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/dashboards/console"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // TestAgreement_IsOfTheCommonVector: us is ahead of eu all the time, in every class. That is no difference. A

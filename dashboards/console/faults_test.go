@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/dashboards/console"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 func aWorld() *topology.Topology {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/dashboards/console"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // loadable is a console on a loopback address whose load counts how often it runs.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/apt"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // browser is one visitor's Chromium, with cookies of its own.

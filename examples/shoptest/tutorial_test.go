@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 var ports = flag.Int("ports", 0, "add `N` to every port, if the shop's own are taken")

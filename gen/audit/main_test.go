@@ -4,7 +4,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

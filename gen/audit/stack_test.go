@@ -18,8 +18,8 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // A real stack under load of clients that hop: a cut, then the death of a region, and

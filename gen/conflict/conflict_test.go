@@ -11,9 +11,9 @@ import (
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

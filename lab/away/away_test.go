@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

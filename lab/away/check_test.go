@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // stage is three real regions, and what is recorded of them.

@@ -11,9 +11,9 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/trend"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // returns builds results for which every claim holds.

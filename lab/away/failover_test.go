@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // kills are three, after which everything is as it should be.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // owners are a round of each fault after which everything is as it should be.

@@ -12,11 +12,11 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/trend"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

@@ -20,7 +20,7 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/local"
 	"github.com/pangea-db/pangea/local/stack"
 )

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/cli/verify"
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/progress"
@@ -17,7 +18,6 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/local/running"
 	"github.com/pangea-db/pangea/local/stack"
-	"github.com/pangea-db/pangea/local/verify"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )

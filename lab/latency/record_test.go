@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 const milli = time.Millisecond

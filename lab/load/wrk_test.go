@@ -18,9 +18,9 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // What counts is what clients near the first regions saw, in the stage in which they asked.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/audit"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // sound is a round of each kind after which everything is as it should be.

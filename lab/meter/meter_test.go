@@ -11,10 +11,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pangea-db/pangea/gen/client"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/trend"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

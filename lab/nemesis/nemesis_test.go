@@ -11,11 +11,11 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

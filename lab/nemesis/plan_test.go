@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // Whatever the generator makes is a scenario, and reads back as the same plan.

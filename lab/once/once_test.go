@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // sound returns findings of which every claim holds: two orders that are whole, and one whose visitor left.

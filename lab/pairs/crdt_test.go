@@ -6,7 +6,7 @@ import (
 
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // kept is what the classes keep if everything is as it should be: profiles one write of

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/conflict"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 const silence = 5 * time.Second

@@ -13,11 +13,11 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/local"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

@@ -6,11 +6,11 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/cli/verify"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/meter"
-	"github.com/pangea-db/pangea/local/verify"
 	"github.com/pangea-db/pangea/region/trust"
 )
 

@@ -3,7 +3,7 @@ package residency
 import (
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // sound is a world in which everything is as it should be: 0 is pinned, 1 has no home, 2 was not withheld.

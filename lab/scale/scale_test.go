@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }

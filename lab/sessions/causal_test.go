@@ -7,7 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // sights are of pairs of which one in four is inverted, if any may be.

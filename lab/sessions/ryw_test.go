@@ -3,7 +3,7 @@ package sessions
 import (
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // sound is what clients see if everything is as it should be.

@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/reporttest"
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/lab/trend"
+	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
 
 // flawless is a run of which every claim holds.

@@ -13,7 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

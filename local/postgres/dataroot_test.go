@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func silent(string) {}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // Into an empty cache, Prometheus is fetched once, whatever is on the PATH; it runs, and so

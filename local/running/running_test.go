@@ -4,9 +4,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/running"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {

@@ -7,8 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/cli/cert"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // A new world that other machines reach needs TLS or insecure: true. One that was founded goes on without, unless it had TLS.
@@ -28,7 +29,7 @@ func TestAnExposedWorldSaysSo(t *testing.T) {
 		}
 		now, err := stack.Open(root)
 		if err == nil {
-			_, err = stack.MakeCredentials(now.Topology())
+			_, err = cert.MakeCredentials(now.Topology())
 		}
 		if err == nil {
 			err = now.Start(t.Context(), "region-us")

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A Postgres that was there before, with a password, is a region's database. Nothing of

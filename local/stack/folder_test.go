@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // A world runs in a folder of any name, whatever the user has set for new files and for psql. It keeps its data when the

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pangea-db/pangea/cli/status"
 	"github.com/pangea-db/pangea/local/stack"
 )
 
@@ -27,7 +28,7 @@ func TestFreshTakesNothing(t *testing.T) {
 	if err := s.Down(t.Context(), discardProgress); err != nil {
 		t.Fatal(err)
 	}
-	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.ProcessNames()) {
+	if got := names(t, s, status.Down); !slices.Equal(got, s.ProcessNames()) {
 		t.Fatalf("after down, down are %v, want all", got)
 	}
 	for range 2 { // the second finds what the first left

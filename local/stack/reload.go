@@ -51,9 +51,10 @@ func (s *Stack) regionOrWitnessReloader(processName, address string) func(contex
 }
 
 func (s *Stack) routerReloader(r topology.Region) func(context.Context, map[string]string) error {
-	return sighupReloader(s, "router-"+r.Name, r.Router, "/router/status", func(status statusResponse) bool {
+	type routerStatus struct{ Regions []struct{ Region string } }
+	return sighupReloader(s, "router-"+r.Name, r.Router, "/router/status", func(status routerStatus) bool {
 		var names []string
-		for _, r := range status.Upstreams {
+		for _, r := range status.Regions {
 			names = append(names, r.Region)
 		}
 		return slices.Equal(slices.Sorted(slices.Values(names)), slices.Sorted(slices.Values(s.topo.RegionNames())))

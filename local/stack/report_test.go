@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // readsOnlyReports connects to a region's database as the role report. The counter kept must come to be 2 there.

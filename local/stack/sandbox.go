@@ -15,6 +15,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/pangea-db/pangea/cli/status"
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region"
@@ -90,7 +91,7 @@ func (s *Stack) waitForHandlesAndIndexes(ctx context.Context) error {
 	defer cancel()
 	err := poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 		ready := 0
-		for _, p := range s.fetchRemoteStatus(ctx) {
+		for _, p := range status.Fetch(ctx, s.topo) {
 			ready += len(slices.DeleteFunc(p.Indexes, func(ix region.IndexStatus) bool { return ix.State != region.IndexReady }))
 		}
 		return ready == len(s.topo.Regions)*len(s.topo.Indexes) && s.checkHandleLeadersElected(ctx) == nil, nil

@@ -2,7 +2,6 @@ package stack
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,7 +9,6 @@ import (
 
 	"github.com/pangea-db/pangea/internal/textfile"
 	"github.com/pangea-db/pangea/region/topology"
-	"github.com/pangea-db/pangea/region/trust"
 )
 
 // localTrustDir is the credentials directory that EnableTLS writes to topology.yaml. It is the stack's state directory,
@@ -74,24 +72,6 @@ func rewriteTopology(root string, change func([]byte, *topology.Topology) []byte
 		return err
 	}
 	return replaceAtomically(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
-}
-
-// MakeCredentials creates the missing certificates and tokens for the topology, and returns their paths. It does
-// nothing if TLS is not configured, or if the CA's private key is kept elsewhere.
-func MakeCredentials(world *topology.Topology) (made []string, err error) {
-	certificate, key := trust.AuthorityFile(world.TrustDir()), trust.AuthorityKeyFile(world.TrustDir())
-	switch {
-	case world.TrustPath == "", !fileMissing(certificate) && fileMissing(key):
-		return nil, nil
-	case fileMissing(certificate) && !fileMissing(key):
-		return nil, fmt.Errorf("%s is there, and %s is not: copy the authority's certificate there, or delete the key to get a new authority", key, certificate)
-	}
-	return trust.CreateMissingCredentials(world)
-}
-
-func fileMissing(file string) bool {
-	_, err := os.Stat(file)
-	return errors.Is(err, os.ErrNotExist)
 }
 
 // tlsSettings holds the settings of topology.yaml that control TLS.

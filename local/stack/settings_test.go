@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/probe"
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Up starts again what a changed topology.yaml concerns and what cannot follow it, and no more; it ends the parts

@@ -4,14 +4,13 @@ import (
 	"bytes"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region/topology"
@@ -42,13 +41,7 @@ func Open(root string) (*Stack, error) {
 		return nil, fmt.Errorf("path of %s: %w", root, err)
 	}
 	s := &Stack{rootDir: root}
-	if s.topologyText, err = os.ReadFile(s.topologyFile()); errors.Is(err, os.ErrNotExist) {
-		return nil, fmt.Errorf("%w: `pangea up` writes one, and starts what it describes", err)
-	}
-	if err == nil {
-		s.topo, err = topology.Parse(s.topologyFile(), s.topologyText)
-	}
-	if err != nil {
+	if s.topo, s.topologyText, err = terminal.ReadTopology(root); err != nil {
 		return nil, err
 	}
 	s.startupStages = s.planStartupStages()

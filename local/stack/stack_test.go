@@ -16,8 +16,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/cli/status"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // TestUpBringsBackWhatDied kills one part of each kind by SIGKILL. Up must start
@@ -36,7 +37,7 @@ func TestUpBringsBackWhatDied(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := names(t, s, stack.StateDied); !slices.Equal(got, dead) {
+	if got := names(t, s, status.Died); !slices.Equal(got, dead) {
 		t.Fatalf("after the kills, died are %v, want %v", got, dead)
 	}
 	up(t, s, dead)
@@ -59,7 +60,7 @@ func pausedGoesOn(t *testing.T, s *stack.Stack) {
 			t.Fatal(err)
 		}
 	}
-	if got := names(t, s, stack.StatePaused); !slices.Equal(got, paused) {
+	if got := names(t, s, status.Paused); !slices.Equal(got, paused) {
 		t.Fatalf("paused are %v, want %v", got, paused)
 	}
 	if err := s.Start(t.Context(), "region-eu"); err != nil {
@@ -117,7 +118,7 @@ func launchHoldsNobodyUp(t *testing.T, s *stack.Stack) {
 func allReady(t *testing.T, s *stack.Stack) {
 	t.Helper()
 	regiontest.Eventually(t, 10*time.Second, func() string {
-		if got := names(t, s, stack.StateReady); !slices.Equal(got, s.ProcessNames()) {
+		if got := names(t, s, status.Ready); !slices.Equal(got, s.ProcessNames()) {
 			return fmt.Sprintf("ready are %v, want all", got)
 		}
 		return ""
@@ -138,7 +139,7 @@ func TestDestroyTakesTheData(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got, want := names(t, s, stack.StateDied), words("postgres-eu region-eu"); !slices.Equal(got, want) {
+	if got, want := names(t, s, status.Died), words("postgres-eu region-eu"); !slices.Equal(got, want) {
 		t.Fatalf("after the loss, died are %v, want %v", got, want)
 	}
 	for _, dir := range words("eu postgres/eu") {
@@ -175,7 +176,7 @@ func TestUpNamesWhoHoldsAPort(t *testing.T) {
 	if err == nil || !strings.HasPrefix(err.Error(), want) {
 		t.Fatalf("got %v, want %q", err, want)
 	}
-	if got := names(t, s, stack.StateDown); !slices.Equal(got, s.ProcessNames()) {
+	if got := names(t, s, status.Down); !slices.Equal(got, s.ProcessNames()) {
 		t.Fatalf("down are %v, want all", got)
 	}
 }
@@ -241,7 +242,7 @@ func up(t *testing.T, s *stack.Stack, want []string) {
 }
 
 // names lists the parts in that state.
-func names(t *testing.T, s *stack.Stack, in stack.State) []string {
+func names(t *testing.T, s *stack.Stack, in status.State) []string {
 	t.Helper()
 	all, err := s.Status(t.Context())
 	if err != nil {

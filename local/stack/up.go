@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/cli/cert"
 	"github.com/pangea-db/pangea/local/process"
 )
 
@@ -103,7 +104,7 @@ func (s *Stack) prepareStartup(ctx context.Context, report ProgressFunc) (proces
 			return nil, nil, err
 		}
 	}
-	if _, err := MakeCredentials(s.topo); err != nil {
+	if _, err := cert.MakeCredentials(s.topo); err != nil {
 		return nil, nil, err
 	}
 	var outdated []string

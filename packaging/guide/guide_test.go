@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // TestGuide deploys a world, and then does each section of day two with it. With -run TestGuide/NAME it does only that section.

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // load has a Go client near each region count through nginx, until stop is called. No write may be refused or lost. One that is under

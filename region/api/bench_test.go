@@ -12,7 +12,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/pangea-db/pangea/internal/testkit/bench"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // stages are the requests of the hot path, as they are on the wire.

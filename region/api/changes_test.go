@@ -9,9 +9,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/feed"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // restless is a region whose database is replaced during each request.

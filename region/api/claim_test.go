@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // alwaysRollingBack reports one more rollback of the database each time that it is asked.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 type header = map[string]string

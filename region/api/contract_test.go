@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // The contract is the HTTP interface as a table of requests and what must come of them. The

@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 func TestDrain_KeepsTheRegionReadyAndRefusesOtherSites(t *testing.T) {

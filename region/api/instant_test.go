@@ -8,10 +8,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // instant is a region that costs nothing: it has committed before it is asked, 20 writes

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // A client that prefers no body gets the vector only, and nothing is read for it.

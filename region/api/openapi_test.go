@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 // TestRoutes_AreThoseOfTheDescription: every one, and no other.

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 // ask sends one request; pairs are headers.

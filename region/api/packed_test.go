@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 func pack(t *testing.T, text string) string {

@@ -9,9 +9,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/openapi"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // responds is gets for a request that the OpenAPI description does not allow.

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // hoarder keeps every write, and every key that is read, indefinitely.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/router"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // route runs a router before the region at base, and returns its URL.

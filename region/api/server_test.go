@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/idletest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/idletest"
 )
 
 // A client that never finishes its request is cut off, and harms nobody meanwhile.

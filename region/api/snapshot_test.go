@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/snapshot"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 const forEU = "GET /snapshot?for=eu"

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 const addStock, takeStock, atomicBatch = "POST /stock/{key}/add", "POST /stock/{key}/take", "POST /batch?atomic=true"

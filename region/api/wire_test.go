@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // connection is a client that writes what it likes.

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // give is what a donor does when it is asked for its snapshot.

@@ -16,9 +16,6 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
-	"github.com/pangea-db/pangea/internal/testkit/linktest"
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/position"
@@ -26,6 +23,9 @@ import (
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/linktest"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }

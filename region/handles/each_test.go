@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // wantBatch sends lines such as "put x ada" as a plain batch. It compares each result's status, problem type and

@@ -16,12 +16,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
-	"github.com/pangea-db/pangea/internal/testkit/leaktest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/leaktest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }

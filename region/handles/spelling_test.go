@@ -4,8 +4,8 @@ import (
 	"net/url"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/fakeregion"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // Spellings of a name that look the same: with the accent apart, in one character, and with an invisible character.

@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/openapi"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 // A response has no members and no headers but those in the file: so its objects are closed,

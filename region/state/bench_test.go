@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // eachSize runs a benchmark for groups of each size, and reports what it handles a second.

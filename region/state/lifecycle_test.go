@@ -14,9 +14,9 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
-	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/tests/kit/memrows"
 )
 
 // I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, collect tombstones, join each other's

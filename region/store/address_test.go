@@ -13,8 +13,8 @@ import (
 
 	_ "github.com/lib/pq"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // guarded makes a database whose owner needs a password over TCP, and returns where it is,

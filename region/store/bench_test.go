@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // BenchmarkSession_GroupCommit is the database's part of a group commit, with the merge

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // versionedTables lists the tables whose rows commits update.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // administer runs statements in a database, as its cluster's superuser.

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // PgBouncer refuses the settings of a connection, or drops them, and may give each transaction to another process of the

@@ -7,8 +7,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // benchRows is how many counters and how many profiles are there before a benchmark.

@@ -8,11 +8,11 @@ import (
 
 	"github.com/nats-io/nats-server/v2/server"
 
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // endsWith connects eu to an address, and checks that remove ends the link. Meanwhile own publishes reports, which eu must receive at first.

@@ -12,9 +12,9 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nkeys"
 
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 // A server that lets nobody in without credentials lets in a region, and a peer, with a

@@ -10,9 +10,9 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 // The server ends connections that are slow, that of its own region too. That must not end shipping.

@@ -10,9 +10,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/tests/kit/logtest"
 )
 
 const (

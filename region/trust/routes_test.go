@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/openapitest"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/openapitest"
 )
 
 func TestNeeds_KnowsEveryRoute(t *testing.T) {

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // rig is the region us, in a world with TLS only.

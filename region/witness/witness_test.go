@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/witness"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // A witness that gets another topology.yaml while it runs says so in its reports: the regions agree on what the file says when

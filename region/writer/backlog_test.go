@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Entries that wait in the inbox, as memory has no room for them, are applied while clients write, and after a write that

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A table that somebody locks for long keeps a new log out; the rest goes on in the same

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 var (

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // A region starts with removed fields, long texts and prefixes to pin, as after a peer was away for a day. Postgres has no

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/testkit/bench"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/bench"
 )
 
 // newStraightRig is newRig on a connection that nothing stands between.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 func TestWriter_StopsOnABrokenInvariant(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // standbyPair is two Postgres servers. A commit at the primary waits until the standby has it.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt/text"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Removed characters are deleted after a while, also in texts that are no longer edited, and characters that were typed

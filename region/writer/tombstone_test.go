@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // Two fields are removed, one of them while the clock is an hour ahead. Its tombstone stays: or

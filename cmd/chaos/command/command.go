@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/chaos/script"
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/local/running"
 	"github.com/pangea-db/pangea/local/stack"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/cli/program"
 )
 
 func TestRun_MisuseIsOneSentenceAndExitCode2(t *testing.T) {

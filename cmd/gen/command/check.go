@@ -11,11 +11,11 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/check"
 	"github.com/pangea-db/pangea/gen/measure"
-	"github.com/pangea-db/pangea/internal/program"
 )
 
 const checkHelp = `Checks the data in the regions against the responses that clients received, and exits

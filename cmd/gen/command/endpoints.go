@@ -11,8 +11,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/gen"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/region/trust"
 )
 

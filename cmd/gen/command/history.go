@@ -8,10 +8,10 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/history"
-	"github.com/pangea-db/pangea/internal/program"
 )
 
 // isHistoryPath reports whether path names the folder or history file of a recorded run.

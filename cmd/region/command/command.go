@@ -10,8 +10,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/internal/probe"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/probe"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/store"

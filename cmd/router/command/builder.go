@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/dashboards/console"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"

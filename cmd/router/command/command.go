@@ -12,8 +12,8 @@ import (
 	"github.com/urfave/cli/v3"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/internal/probe"
-	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/router"
 )

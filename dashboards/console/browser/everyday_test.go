@@ -10,7 +10,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // The URL has a password and a last slash, as a bookmark may.

@@ -13,12 +13,12 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
-	"github.com/pangea-db/pangea/internal/testkit/trusttest"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
 // openRecord opens a record by its key.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/workload"
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 func TestMain(m *testing.M) {
