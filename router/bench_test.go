@@ -2,8 +2,6 @@ package router
 
 import (
 	"bufio"
-	"io"
-	"net"
 	"strings"
 	"syscall"
 	"testing"
@@ -13,6 +11,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/wiretest"
 )
 
 // BenchmarkProxy is one request through the router, without the client's side.
@@ -81,30 +80,7 @@ func cheapRegion(b *testing.B) (addr string) {
 	const reply = "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nX-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\n" +
 		"Content-Type: application/json\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 73\r\n\r\n" +
 		`{"key":"a","value":1,"version_vector":"ap=1234567,eu=2345678,us=3456789"}`
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { ln.Close() })
-	go func() {
-		for {
-			conn, err := ln.Accept()
-			if err != nil {
-				return
-			}
-			go func() {
-				defer conn.Close()
-				request := make([]byte, 4096)
-				for {
-					if _, err := conn.Read(request); err != nil {
-						return
-					}
-					_, _ = io.WriteString(conn, reply)
-				}
-			}()
-		}
-	}()
-	return ln.Addr().String()
+	return wiretest.ServeFixed(b, reply)
 }
 
 func incoming() *fasthttp.RequestCtx {

@@ -29,8 +29,8 @@ func TestStream_LongResponses(t *testing.T) {
 		}
 	})
 	w := s.wire()
-	w.send("POST /batch HTTP/1.1\r\nContent-Length: 0\r\n" + end)
-	resp, err := http.ReadResponse(w.in, nil)
+	w.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 0\r\n"+end)
+	resp, err := http.ReadResponse(w.Responses, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,8 +59,8 @@ func TestStream_SteadyReader(t *testing.T) {
 	if err := w.Conn.(*net.TCPConn).SetReadBuffer(64 << 10); err != nil { // little is on the way; with less than a segment, TCP itself pauses
 		t.Fatal(err)
 	}
-	w.send("GET /text/a HTTP/1.1\r\n" + end)
-	resp, err := http.ReadResponse(w.in, nil)
+	w.Send(t, "GET /text/a HTTP/1.1\r\n"+end)
+	resp, err := http.ReadResponse(w.Responses, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,8 +89,8 @@ func TestStream_ConsoleEvents(t *testing.T) {
 		})
 	})
 	w := s.wire()
-	w.send("GET /console/events HTTP/1.1\r\n" + end)
-	resp, err := http.ReadResponse(w.in, nil)
+	w.Send(t, "GET /console/events HTTP/1.1\r\n"+end)
+	resp, err := http.ReadResponse(w.Responses, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

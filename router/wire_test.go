@@ -1,7 +1,6 @@
 package router
 
 import (
-	"bufio"
 	"fmt"
 	"io"
 	"net"
@@ -10,43 +9,13 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/tests/kit/wiretest"
 )
 
 const end = "Host: localhost\r\n\r\n"
 
-// wire is a connection to the router that sends what it likes.
-type wire struct {
-	*testing.T
-	net.Conn
-	in *bufio.Reader
-}
-
-func (s *stage) wire() wire {
-	conn := s.connect()
-	return wire{s.t, conn, bufio.NewReader(conn)}
-}
-
-func (w wire) send(text string) {
-	w.Helper()
-	if _, err := io.WriteString(w, text); err != nil {
-		w.Fatal(err)
-	}
-}
-
-// readResponse reads one response, to a request of that method.
-func (w wire) readResponse(method string) (*http.Response, string) {
-	w.Helper()
-	resp, err := http.ReadResponse(w.in, &http.Request{Method: method})
-	if err != nil {
-		w.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		w.Fatal(err)
-	}
-	return resp, string(body)
-}
+// wire opens a raw connection to the router.
+func (s *stage) wire() wiretest.Conn { return wiretest.NewConn(s.connect()) }
 
 // echo has a region respond with what it was sent.
 func (s *stage) echo(region string) {
@@ -75,12 +44,12 @@ func TestWire_OneConnectionCarriesEveryKindOfRequest(t *testing.T) {
 		{"GET", "/a HTTP/1.0\r\nConnection: keep-alive\r\n" + end, "GET /a", 200},
 		{"GET", "/a HTTP/1.1\r\nConnection: close\r\n" + end, "GET /a", 200},
 	} {
-		w.send(c.method + " " + c.rest)
-		if resp, body := w.readResponse(c.method); resp.StatusCode != c.status || c.want != "" && body != c.want {
+		w.Send(t, c.method+" "+c.rest)
+		if resp, body := w.ReadResponse(t, c.method); resp.StatusCode != c.status || c.want != "" && body != c.want {
 			t.Errorf("%s %q: got %d %q, want %d %q", c.method, c.rest, resp.StatusCode, body, c.status, c.want)
 		}
 	}
-	if rest, err := io.ReadAll(w.in); err != nil || len(rest) > 0 {
+	if rest, err := io.ReadAll(w.Responses); err != nil || len(rest) > 0 {
 		t.Errorf("got %q, %v, want the end", rest, err)
 	}
 }
@@ -93,9 +62,9 @@ func TestWire_Pipelined(t *testing.T) {
 	for i := range 50 {
 		fmt.Fprintf(&all, "POST /%d HTTP/1.1\r\nContent-Length: 2\r\n%s{}", i, end)
 	}
-	w.send(all.String())
+	w.Send(t, all.String())
 	for i := range 50 {
-		if _, body := w.readResponse("POST"); body != fmt.Sprintf("POST /%d", i) {
+		if _, body := w.ReadResponse(t, "POST"); body != fmt.Sprintf("POST /%d", i) {
 			t.Fatalf("response %d is %q", i, body)
 		}
 	}
@@ -110,11 +79,11 @@ func TestWire_ABodyThatBreaksOffReachesNoRegion(t *testing.T) {
 		"between chunk": "Transfer-Encoding: chunked\r\n" + end + "3\r\n{}\n\r\n",
 	} {
 		w := s.wire()
-		w.send("POST /batch HTTP/1.1\r\n" + body)
+		w.Send(t, "POST /batch HTTP/1.1\r\n"+body)
 		if err := w.Conn.(*net.TCPConn).CloseWrite(); err != nil {
 			t.Fatal(err)
 		}
-		if resp, text := w.readResponse("POST"); resp.StatusCode != 400 {
+		if resp, text := w.ReadResponse(t, "POST"); resp.StatusCode != 400 {
 			t.Errorf("%s: got %d %s, want 400", name, resp.StatusCode, text)
 		}
 	}
@@ -127,8 +96,8 @@ func TestWire_ABodyThatBreaksOffReachesNoRegion(t *testing.T) {
 func TestWire_RefusedWhileSending(t *testing.T) {
 	s := newStage(t)
 	w := s.wire()
-	w.send("POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n" + end + strings.Repeat(" ", 1<<20))
-	resp, body := w.readResponse("POST")
+	w.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n"+end+strings.Repeat(" ", 1<<20))
+	resp, body := w.ReadResponse(t, "POST")
 	if name := parseProblem([]byte(body)).Name(); resp.StatusCode != 413 || name != "too-large" {
 		t.Errorf("got %d %s", resp.StatusCode, body)
 	}
@@ -143,8 +112,8 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 		"GET /a HTTP/1.1\r\nX-A: " + strings.Repeat("a", httpserver.MaxHeaderBytes) + "\r\n" + end: 431,
 	} {
 		w := s.wire()
-		w.send(text)
-		resp, body := w.readResponse("GET")
+		w.Send(t, text)
+		resp, body := w.ReadResponse(t, "GET")
 		if resp.StatusCode != want || parseProblem([]byte(body)).Name() == "" || resp.Header.Get("Content-Type") != "application/problem+json" || resp.Header.Get("X-Routed-By") != "us" {
 			t.Errorf("%.40q: got %d %s, want a problem with %d", text, resp.StatusCode, body, want)
 		}
@@ -163,8 +132,8 @@ func TestWire_OldClientsGetLongResponsesWhole(t *testing.T) {
 			}
 		})
 		w := s.wire()
-		w.send("POST /batch HTTP/1.0\r\n\r\n")
-		if resp, body := w.readResponse("POST"); len(body) != size || resp.ContentLength != int64(size) {
+		w.Send(t, "POST /batch HTTP/1.0\r\n\r\n")
+		if resp, body := w.ReadResponse(t, "POST"); len(body) != size || resp.ContentLength != int64(size) {
 			t.Errorf("got %d bytes of %d, want %d", len(body), resp.ContentLength, size)
 		}
 	}

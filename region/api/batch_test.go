@@ -28,8 +28,8 @@ func TestAPI_BatchThatBreaksOff(t *testing.T) {
 	const good, sick, times = `{"op":"counter.incr","key":"a"}`, `{"op":"counter.incr","key":"sick"}`, 3
 	for range times {
 		client, body := connect(t, base), strings.Repeat(good+"\n", 1000)+sick
-		client.send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
-		resp, err := http.ReadResponse(client.responses, nil)
+		client.Send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
+		resp, err := http.ReadResponse(client.Responses, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -132,11 +132,11 @@ func TestAPI_TooManyBatches(t *testing.T) {
 // A client that sends a batch slowly, or does not read the results, does not block other batches.
 func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second}, func(*api.Backends) {}))
-	connect(t, base).send(t, "POST /batch HTTP/1.1\r\nContent-Length: 100\r\n"+end+"{")
+	connect(t, base).Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 100\r\n"+end+"{")
 	body := strings.Repeat("{}\n", maxLines)
 	reader := connect(t, base)
-	reader.send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
-	if _, err := reader.responses.Peek(1); err != nil { // and nothing more of 20 MB
+	reader.Send(t, fmt.Sprintf("POST /batch HTTP/1.1\r\nContent-Length: %d\r\n%s%s", len(body), end, body))
+	if _, err := reader.Responses.Peek(1); err != nil { // and nothing more of 20 MB
 		t.Fatal(err)
 	}
 	resp, response := ask(t, base, "POST /batch", `{"op":"counter.incr","key":"a"}`)

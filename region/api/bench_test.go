@@ -13,6 +13,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/tests/kit/bench"
+	"github.com/pangea-db/pangea/tests/kit/wiretest"
 )
 
 // stages are the requests of the hot path, as they are on the wire.
@@ -134,30 +135,5 @@ func roundTrip(conn net.Conn, r *bufio.Reader, request string) error {
 func canned(b *testing.B) (address string) {
 	const response = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Served-By: us\r\n" +
 		"X-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 2\r\n\r\n{}"
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(func() { ln.Close() })
-	go func() {
-		for {
-			conn, err := ln.Accept()
-			if err != nil {
-				return
-			}
-			go func() {
-				defer conn.Close()
-				request := make([]byte, 4096)
-				for {
-					if _, err := conn.Read(request); err != nil {
-						return
-					}
-					if _, err := io.WriteString(conn, response); err != nil {
-						return
-					}
-				}
-			}()
-		}
-	}()
-	return ln.Addr().String()
+	return wiretest.ServeFixed(b, response)
 }

@@ -56,7 +56,7 @@ func TestAPI_NothingIsSharedWithTheNextRequest(t *testing.T) {
 						t.Error(err)
 						return
 					}
-					if resp, body := conn.readResponse(t, ""); resp.StatusCode != 200 || !strings.Contains(body, key) {
+					if resp, body := conn.ReadResponse(t, ""); resp.StatusCode != 200 || !strings.Contains(body, key) {
 						t.Errorf("%.40q: got %s %s, want the key in it", request, resp.Status, body)
 					}
 				}

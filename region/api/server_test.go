@@ -62,14 +62,14 @@ func TestServer_SteadySenders(t *testing.T) {
 		t.Run(fmt.Sprint(part), func(t *testing.T) {
 			t.Parallel()
 			client, value := connect(t, base), `"`+strings.Repeat("a", 60*part)+`"`
-			client.send(t, fmt.Sprintf("PUT /profile/a HTTP/1.1\r\nPrefer: wait=0\r\nContent-Length: %d\r\n%s", len(value), end))
+			client.Send(t, fmt.Sprintf("PUT /profile/a HTTP/1.1\r\nPrefer: wait=0\r\nContent-Length: %d\r\n%s", len(value), end))
 			for sent := range slices.Chunk([]byte(value), part) {
 				time.Sleep(25 * time.Millisecond)
 				if _, err := client.Write(sent); err != nil {
 					break // refused
 				}
 			}
-			if resp, body := client.readResponse(t, "PUT"); resp.StatusCode != status {
+			if resp, body := client.ReadResponse(t, "PUT"); resp.StatusCode != status {
 				t.Errorf("got %d %s, want %d", resp.StatusCode, body, status)
 			}
 		})
@@ -98,7 +98,7 @@ func TestServer_SteadyReader(t *testing.T) {
 	if err := client.Conn.(*net.TCPConn).SetReadBuffer(128 << 10); err != nil { // less than a packet would drop packets
 		t.Fatal(err)
 	}
-	client.send(t, "GET /prefs/a HTTP/1.1\r\nConnection: close\r\n"+end)
+	client.Send(t, "GET /prefs/a HTTP/1.1\r\nConnection: close\r\n"+end)
 	got := 0
 	for buffer := make([]byte, 32<<10); ; time.Sleep(40 * time.Millisecond) {
 		n, err := io.ReadFull(client, buffer)
@@ -129,21 +129,21 @@ func TestServer_Stop(t *testing.T) {
 	m := fakeregion.New("us")
 	base, stop := start(t, newAPI(t, m, nil))
 	idle, fresh, waiting := connect(t, base), connect(t, base), connect(t, base)
-	idle.send(t, "GET /healthz HTTP/1.1\r\n"+end)
-	idle.readResponse(t, "GET")
-	waiting.send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
+	idle.Send(t, "GET /healthz HTTP/1.1\r\n"+end)
+	idle.ReadResponse(t, "GET")
+	waiting.Send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
 	for m.NumWaitCalls() == 0 { // a request that a stopping server has not read yet gets no response
 		time.Sleep(time.Millisecond)
 	}
 	stopped := make(chan error, 1)
 	go func() { stopped <- stop() }()
-	idle.ended(t)
+	idle.WantClosed(t)
 	m.MarkApplied(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
-	if resp, body := waiting.readResponse(t, "GET"); resp.StatusCode != 200 || !resp.Close {
+	if resp, body := waiting.ReadResponse(t, "GET"); resp.StatusCode != 200 || !resp.Close {
 		t.Errorf("got %s %s, want a response, the last one", resp.Status, body)
 	}
-	waiting.ended(t)
-	fresh.ended(t)
+	waiting.WantClosed(t)
+	fresh.WantClosed(t)
 	if err := <-stopped; err != nil {
 		t.Error(err)
 	}
@@ -156,7 +156,7 @@ func TestServer_Stop(t *testing.T) {
 func TestServer_StopIsBounded(t *testing.T) {
 	base, stop := start(t, newAPI(t, fakeregion.New("us"), nil))
 	waiting := connect(t, base)
-	waiting.send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
+	waiting.Send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
 	begun := time.Now()
 	if err := stop(); err != nil {
 		t.Error(err)
@@ -206,8 +206,8 @@ func TestServer_TooManyFiles(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- newAPI(t, fakeregion.New("us"), nil).Run(ctx, &crowded{l, 2}) }()
 	client := connect(t, "http://"+l.Addr().String())
-	client.send(t, "GET /healthz HTTP/1.1\r\nConnection: close\r\n"+end)
-	if resp, body := client.readResponse(t, "GET"); resp.StatusCode != 200 {
+	client.Send(t, "GET /healthz HTTP/1.1\r\nConnection: close\r\n"+end)
+	if resp, body := client.ReadResponse(t, "GET"); resp.StatusCode != 200 {
 		t.Errorf("got %s", body)
 	}
 	cancel()

@@ -3,23 +3,16 @@ package api_test
 import (
 	"bufio"
 	"fmt"
-	"io"
 	"net"
-	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/wiretest"
 )
 
-// connection is a client that writes what it likes.
-type connection struct {
-	net.Conn
-	responses *bufio.Reader
-}
-
-func connect(t *testing.T, base string) connection {
+func connect(t *testing.T, base string) wiretest.Conn {
 	t.Helper()
 	conn, err := net.Dial("tcp", strings.TrimPrefix(base, "http://"))
 	if err != nil {
@@ -29,37 +22,7 @@ func connect(t *testing.T, base string) connection {
 	if err := conn.SetDeadline(time.Now().Add(10 * time.Second)); err != nil {
 		t.Fatal(err)
 	}
-	return connection{conn, bufio.NewReader(conn)}
-}
-
-func (c connection) send(t *testing.T, text string) {
-	t.Helper()
-	if _, err := io.WriteString(c, text); err != nil {
-		t.Fatal(err)
-	}
-}
-
-// readResponse reads the response to a request with the given method.
-func (c connection) readResponse(t *testing.T, method string) (*http.Response, string) {
-	t.Helper()
-	resp, err := http.ReadResponse(c.responses, &http.Request{Method: method})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return resp, string(body)
-}
-
-// ended checks that the server closes the connection, and says nothing more on it.
-func (c connection) ended(t *testing.T) {
-	t.Helper()
-	if rest, err := io.ReadAll(c.responses); err != nil || len(rest) > 0 {
-		t.Errorf("got %q, %v, want the end", rest, err)
-	}
+	return wiretest.NewConn(conn)
 }
 
 const end = "Host: a\r\n\r\n"
@@ -87,8 +50,8 @@ func TestWire_Refusals(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			client := connect(t, base)
-			client.send(t, c.text)
-			resp, body := client.readResponse(t, "")
+			client.Send(t, c.text)
+			resp, body := client.ReadResponse(t, "")
 			if resp.StatusCode != c.status || !strings.Contains(body, `"/problems/`+c.problem+`"`) || !resp.Close {
 				t.Errorf("got %d %s, want %d %s and no more on this connection", resp.StatusCode, body, c.status, c.problem)
 			}
@@ -97,7 +60,7 @@ func TestWire_Refusals(t *testing.T) {
 					t.Errorf("got %s %q, want %q", header, got, want)
 				}
 			}
-			client.ended(t)
+			client.WantClosed(t)
 		})
 	}
 }
@@ -106,11 +69,11 @@ func TestWire_Refusals(t *testing.T) {
 func TestWire_RefusedWhileSending(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	client := connect(t, base)
-	client.send(t, "POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n"+end+strings.Repeat(" ", 1<<20))
-	if resp, body := client.readResponse(t, ""); resp.StatusCode != 413 {
+	client.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n"+end+strings.Repeat(" ", 1<<20))
+	if resp, body := client.ReadResponse(t, ""); resp.StatusCode != 413 {
 		t.Errorf("got %d %s, want 413", resp.StatusCode, body)
 	}
-	client.ended(t)
+	client.WantClosed(t)
 }
 
 // A body that nobody wants is not kept: this one has no end.
@@ -118,8 +81,8 @@ func TestWire_UnwantedBody(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	for _, path := range []string{"/metrics", "/healthz", "/counter/a"} {
 		client := connect(t, base)
-		client.send(t, "GET "+path+" HTTP/1.1\r\nTransfer-Encoding: chunked\r\n"+end+"5\r\nhello\r\n")
-		if resp, body := client.readResponse(t, "GET"); resp.StatusCode != 200 {
+		client.Send(t, "GET "+path+" HTTP/1.1\r\nTransfer-Encoding: chunked\r\n"+end+"5\r\nhello\r\n")
+		if resp, body := client.ReadResponse(t, "GET"); resp.StatusCode != 200 {
 			t.Errorf("%s: got %s %s", path, resp.Status, body)
 		}
 	}
@@ -133,11 +96,11 @@ func TestWire_BodyBreaksOff(t *testing.T) {
 		"between chunks": "Transfer-Encoding: chunked\r\n" + end + "1f\r\n" + `{"op":"counter.incr","key":"a"}` + "\r\n",
 	} {
 		client := connect(t, base)
-		client.send(t, "POST /batch HTTP/1.1\r\n"+body)
+		client.Send(t, "POST /batch HTTP/1.1\r\n"+body)
 		if err := client.Conn.(*net.TCPConn).CloseWrite(); err != nil {
 			t.Fatal(err)
 		}
-		if resp, body := client.readResponse(t, "POST"); resp.StatusCode != 400 {
+		if resp, body := client.ReadResponse(t, "POST"); resp.StatusCode != 400 {
 			t.Errorf("%s: got %d %s, want 400", name, resp.StatusCode, body)
 		}
 	}
@@ -162,13 +125,13 @@ func TestWire_KeepAlive(t *testing.T) {
 		{"GET", "/healthz HTTP/1.0\r\nConnection: keep-alive\r\n" + end, 200},
 		{"GET", "/healthz HTTP/1.1\r\nConnection: close\r\n" + end, 200},
 	} {
-		client.send(t, c.method+" "+c.rest)
-		resp, body := client.readResponse(t, c.method)
+		client.Send(t, c.method+" "+c.rest)
+		resp, body := client.ReadResponse(t, c.method)
 		if resp.StatusCode != c.status || resp.Header.Get("Date") == "" {
 			t.Errorf("%s %.30s: got %d %s, Date %q, want %d", c.method, c.rest, resp.StatusCode, body, resp.Header.Get("Date"), c.status)
 		}
 	}
-	client.ended(t)
+	client.WantClosed(t)
 }
 
 // HTTP/1.0 has no chunks and no trailers. What is streamed to others comes whole.
@@ -180,24 +143,24 @@ func TestWire_HTTP10(t *testing.T) {
 		"GET /log/us?from=1.1 HTTP/1.0\r\n" + end:                                                 "",
 	} {
 		client := connect(t, base)
-		client.send(t, request)
-		resp, body := client.readResponse(t, "")
+		client.Send(t, request)
+		resp, body := client.ReadResponse(t, "")
 		if resp.StatusCode != 200 || resp.ContentLength != int64(len(body)) || len(resp.TransferEncoding) > 0 || !strings.HasSuffix(body, last) {
 			t.Errorf("%.40q: got %s, %v, %d bytes in %v, %.100q", request, resp.Status, resp.Header, resp.ContentLength, resp.TransferEncoding, body)
 		}
 		if got := resp.Header.Values("X-Version-Vector"); last != "" && (len(got) != 1 || got[0] != fmt.Sprintf("us=%d", n)) || len(resp.Trailer) > 0 {
 			t.Errorf("%.40q: got vector %q, trailer %v", request, got, resp.Trailer)
 		}
-		client.ended(t)
+		client.WantClosed(t)
 	}
 }
 
 func TestWire_Pipelined(t *testing.T) {
 	client := connect(t, serve(t, fakeregion.New("us")))
 	const n = 50
-	client.send(t, strings.Repeat("POST /counter/a/incr HTTP/1.1\r\nContent-Length: 8\r\n"+end+`{"by":2}`, n))
+	client.Send(t, strings.Repeat("POST /counter/a/incr HTTP/1.1\r\nContent-Length: 8\r\n"+end+`{"by":2}`, n))
 	for i := range n {
-		if _, body := client.readResponse(t, "POST"); !strings.Contains(body, fmt.Sprintf(`"value":%d,`, 2*i+2)) {
+		if _, body := client.ReadResponse(t, "POST"); !strings.Contains(body, fmt.Sprintf(`"value":%d,`, 2*i+2)) {
 			t.Fatalf("response %d: got %s", i, body)
 		}
 	}
@@ -205,15 +168,15 @@ func TestWire_Pipelined(t *testing.T) {
 
 func TestWire_Expect(t *testing.T) {
 	client := connect(t, serve(t, fakeregion.New("us")))
-	client.send(t, "POST /counter/a/incr HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 8\r\n"+end)
-	if line, err := client.responses.ReadString('\n'); err != nil || line != "HTTP/1.1 100 Continue\r\n" {
+	client.Send(t, "POST /counter/a/incr HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 8\r\n"+end)
+	if line, err := client.Responses.ReadString('\n'); err != nil || line != "HTTP/1.1 100 Continue\r\n" {
 		t.Fatalf("got %q, %v, want 100", line, err)
 	}
-	if _, err := client.responses.ReadString('\n'); err != nil {
+	if _, err := client.Responses.ReadString('\n'); err != nil {
 		t.Fatal(err)
 	}
-	client.send(t, `{"by":2}`)
-	if resp, body := client.readResponse(t, "POST"); resp.StatusCode != 200 || !strings.Contains(body, `"value":2,`) {
+	client.Send(t, `{"by":2}`)
+	if resp, body := client.ReadResponse(t, "POST"); resp.StatusCode != 200 || !strings.Contains(body, `"value":2,`) {
 		t.Errorf("got %d %s, want 2", resp.StatusCode, body)
 	}
 }
@@ -231,8 +194,8 @@ func TestWire_DuplicateHeaders(t *testing.T) {
 		"X-Min-Version-Vector: us=0\r\nX-Min-Version-Vector: eu=0\r\n":                    "200",
 		"Idempotency-Key: a\r\nIdempotency-Key:\r\n":                                      "200",
 	} {
-		client.send(t, "POST /counter/a/incr HTTP/1.1\r\n"+headers+end)
-		if resp, body := client.readResponse(t, "POST"); !strings.HasPrefix(resp.Status, want) {
+		client.Send(t, "POST /counter/a/incr HTTP/1.1\r\n"+headers+end)
+		if resp, body := client.ReadResponse(t, "POST"); !strings.HasPrefix(resp.Status, want) {
 			t.Errorf("%q: got %s %s, want %s", headers, resp.Status, body, want)
 		}
 	}
@@ -245,8 +208,8 @@ func TestWire_PathIsTakenAsSent(t *testing.T) {
 		"/counter/%2F%2F": "//", "/counter/a%3Fb?c": "a?b", "/counter/a+%2B": "a++", "/counter/a;b=%00c": "",
 		"/counter/a%": "", "/counter/%2e%2e": "", "/counter/a%zz": "", "http://other.example/counter/a%2fb": "a/b",
 	} {
-		client.send(t, "GET "+target+" HTTP/1.1\r\n"+end)
-		resp, body := client.readResponse(t, "GET")
+		client.Send(t, "GET "+target+" HTTP/1.1\r\n"+end)
+		resp, body := client.ReadResponse(t, "GET")
 		if key == "" && resp.StatusCode != 400 || key != "" && !strings.Contains(body, `"key":"`+key+`"`) {
 			t.Errorf("%s: got %s %s, want the key %q", target, resp.Status, body, key)
 		}

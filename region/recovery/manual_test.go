@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pangea-db/pangea/region/openapi"
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
@@ -28,7 +29,7 @@ func documentedLogTransitions(t *testing.T) []string {
 }
 
 func TestManual_ListsEveryStateWithItsPermissions(t *testing.T) {
-	page, schema := read(t, "../../docs/protocols.md"), read(t, "../openapi/openapi.json")
+	page, schema := read(t, "../../docs/protocols.md"), openapi.JSON()
 	states := regexp.MustCompile(`State = "(.+?)"`).FindAllStringSubmatch(read(t, "state.go"), -1)
 	if len(states) == 0 {
 		t.Fatal("state.go declares no states")
@@ -39,7 +40,7 @@ func TestManual_ListsEveryStateWithItsPermissions(t *testing.T) {
 			t.Errorf("docs/protocols.md has no row %q", row)
 		}
 		if !strings.Contains(schema, `"`+s[1]+`"`) {
-			t.Errorf("openapi.json lacks the state %s", s[1])
+			t.Errorf("openapi.yaml lacks the state %s", s[1])
 		}
 	}
 }

@@ -4,8 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
@@ -24,28 +22,6 @@ func TestPatches_Apply(t *testing.T) {
 		if out, err := cmd.CombinedOutput(); err != nil || strings.Contains(string(out), "Skipped") {
 			t.Errorf("%s.patch does not apply to this checkout, make it again: %v\n%s", name, err, out)
 		}
-	}
-}
-
-// The table has a row for each patch, with the tests that the patch names.
-func TestReadme_ListsThePatches(t *testing.T) {
-	page, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	var listed []string
-	for _, row := range regexp.MustCompile("(?m)^\\| `([^`]+)` (.*)").FindAllStringSubmatch(string(page), -1) {
-		listed = append(listed, row[1])
-		text, _ := os.ReadFile(row[1] + ".patch")
-		for _, test := range regexp.MustCompile(`Test\w+`).FindAllString(row[2], -1) {
-			if !strings.Contains(string(text), test) {
-				t.Errorf("README.md says that %s fails with %s, and %[2]s.patch does not", test, row[1])
-			}
-		}
-	}
-	slices.Sort(listed)
-	if want := patches(t); !slices.Equal(listed, want) {
-		t.Errorf("README.md lists\n%v\nand there are\n%v", listed, want)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// Description is the parsed openapi.json.
+// Description is the parsed OpenAPI description.
 type Description struct {
 	spec   *openapi3.T
 	router routers.Router
