@@ -129,11 +129,10 @@ require (
 tool (
 	github.com/Shopify/toxiproxy/v2/cmd/cli
 	github.com/Shopify/toxiproxy/v2/cmd/server
+	github.com/pangea-db/pangea/internal/tool/apidiff
 	github.com/pangea-db/pangea/internal/tool/benchstat
 	github.com/pangea-db/pangea/internal/tool/gofumpt
+	github.com/pangea-db/pangea/internal/tool/gotestsum
 	github.com/pangea-db/pangea/internal/tool/staticcheck
 	github.com/pangea-db/pangea/internal/tool/task
 )
-
-// A dependency of ESLint contains a Go package.
-ignore node_modules

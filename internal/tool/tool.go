@@ -16,15 +16,18 @@ import (
 	"time"
 )
 
-// Exec builds the named tool, unless it is cached, and replaces this process with it. The tool therefore inherits the
-// arguments, environment, working directory and standard streams, and receives signals directly. Exec does not return.
-func Exec(name string) {
+// Exec builds the tool with the given import path into .task/bin, unless it is up to date, and replaces this process
+// with it. The tool therefore inherits the arguments, environment, working directory and standard streams, and receives
+// signals directly. Exec does not return.
+func Exec(importPath string) {
 	log.SetFlags(0)
-	notice := time.AfterFunc(5*time.Second, func() { log.Printf("building %s; the first build can take minutes", name) })
-	module := filepath.Join(filepath.Dir(runGo("env", "GOMOD")), "tools")
-	path := runGo("-C", module, "tool", "-n", name)
+	root, name := filepath.Dir(runGo("env", "GOMOD")), filepath.Base(importPath)
+	program := filepath.Join(root, ".task", "bin", name)
+	notice := time.AfterFunc(2*time.Second, func() { log.Printf("building the tool %s; the first build takes up to a minute", name) })
+	// With -trimpath, the tool shares the compiled standard library with Pangea's own builds. `go tool` lacks that flag.
+	runGo("-C", filepath.Join(root, "tools"), "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", program, importPath)
 	notice.Stop()
-	log.Fatalf("run %s: %v", name, syscall.Exec(path, append([]string{path}, os.Args[1:]...), os.Environ()))
+	log.Fatalf("run %s: %v", name, syscall.Exec(program, append([]string{program}, os.Args[1:]...), os.Environ()))
 }
 
 // runGo runs the go command and returns its output. It exits if the command fails or is interrupted.
@@ -32,7 +35,8 @@ func runGo(args ...string) string {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "GOWORK=off"), os.Stderr // a go.work need not list the tools module
+	// A go.work need not list the tools module, and the tool runs on this machine also during a cross-compilation.
+	cmd.Env, cmd.Stderr = append(os.Environ(), "GOWORK=off", "GOOS=", "GOARCH="), os.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		log.Fatalf("build a tool of this checkout's tools/go.mod: %v", err)

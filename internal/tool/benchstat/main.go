@@ -3,4 +3,4 @@ package main
 
 import "github.com/pangea-db/pangea/internal/tool"
 
-func main() { tool.Exec("benchstat") }
+func main() { tool.Exec("golang.org/x/perf/cmd/benchstat") }

@@ -3,4 +3,4 @@ package main
 
 import "github.com/pangea-db/pangea/internal/tool"
 
-func main() { tool.Exec("gofumpt") }
+func main() { tool.Exec("mvdan.cc/gofumpt") }

@@ -3,4 +3,4 @@ package main
 
 import "github.com/pangea-db/pangea/internal/tool"
 
-func main() { tool.Exec("staticcheck") }
+func main() { tool.Exec("honnef.co/go/tools/cmd/staticcheck") }

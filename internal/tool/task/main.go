@@ -3,4 +3,4 @@ package main
 
 import "github.com/pangea-db/pangea/internal/tool"
 
-func main() { tool.Exec("task") }
+func main() { tool.Exec("github.com/go-task/task/v3/cmd/task") }
