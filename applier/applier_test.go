@@ -15,11 +15,13 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // JetStream does not send again what was in flight when a link was cut: without the order
 // decision, entries would be lost here (I5).
 func TestApplier_LosesNothingOverACutLink(t *testing.T) {
+	tier.Full(t)
 	w := newWorld(t, 150*time.Millisecond)
 	w.read(t, nil)
 	ended := make(chan struct{})
@@ -315,6 +317,7 @@ func TestApplier_FailedDeliveryIsRepeatedFromWhatIsStored(t *testing.T) {
 // The reader is killed at its first, second, … delivery, of which half is stored, and
 // started again. The sink takes nothing but the continuation of what it has (I5).
 func TestApplier_CrashAnywhere(t *testing.T) {
+	tier.Full(t)
 	w := newWorld(t, 0)
 	w.publish(t, 60)
 	for n := 1; ; n++ {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // while is how long entries may take for which there is no stream: a pause of at most
@@ -22,6 +23,7 @@ const while = 2 * time.Second
 // Whatever keeps us's stream from being read, entries come, from us's own log, soon, at
 // the first pause and at the tenth; us is not asked to check its stream.
 func TestApplier_DoesWithoutAStream(t *testing.T) {
+	tier.Full(t)
 	for name, harm := range map[string]func(t *testing.T, w *world){
 		"missing": func(t *testing.T, w *world) {
 			check(t, w.server.Close())
@@ -70,6 +72,7 @@ func TestApplier_DoesWithoutAStream(t *testing.T) {
 
 // The disk of us's stream is full: the session goes on, and nothing comes.
 func TestApplier_StreamTakesNoMoreEntries(t *testing.T) {
+	tier.Full(t)
 	w := newWorld(t, time.Millisecond)
 	w.publish(t, 50)
 	w.read(t, nil)
@@ -128,6 +131,7 @@ func TestApplier_ReturnsToTheStream(t *testing.T) {
 
 // The last message of the stream is bad: JetStream counts it, and never sends it.
 func TestApplier_ReadsFromTheLogWhatTheStreamKeepsBack(t *testing.T) {
+	tier.Full(t)
 	w := newWorld(t, time.Millisecond)
 	w.publish(t, 100)
 	check(t, w.server.Close())

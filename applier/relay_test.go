@@ -17,6 +17,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 var (
@@ -340,6 +341,7 @@ func TestRelay_AHolderThatHangs(t *testing.T) {
 
 // A page that is begun and not finished is abandoned as soon as one that is not begun.
 func TestRelay_APageThatStandsStill(t *testing.T) {
+	tier.Full(t)
 	log := filled(us, 550)
 	holder := newLogServer(t, log)
 	release, stood := make(chan struct{}), false

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // server responds as scripted, and remembers the keys of the writes that reached it.
@@ -112,6 +113,7 @@ func problem(w http.ResponseWriter, status int, name string) {
 
 // A write is repeated where that cannot make it happen twice, and nowhere else.
 func TestClient_RepeatsWhatMayBeRepeated(t *testing.T) {
+	tier.Full(t)
 	for name, c := range map[string]struct {
 		first, second []string // responses of the two places; the first one serves a read before
 		want          error
@@ -183,6 +185,7 @@ func TestOnce_IsRepeatedWhereItMayHaveHappened(t *testing.T) {
 
 // What the application can do something about is said, whatever else is wrong.
 func TestSession_SaysThatItIsAheadOfAll(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	s := session(t, serve(t, behind).URL, "http://127.0.0.1:1")
 	if _, err := s.Counter(t.Context(), "a"); !errors.Is(err, client.ErrBehind) {
@@ -200,6 +203,7 @@ func TestSession_HasSeenWhatWasNotAcknowledged(t *testing.T) {
 
 // One read finds out that the nearest place is silent, and none after it.
 func TestClient_LeavesASilentPlace(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	s := session(t, serve(t, silent).URL, serve(t, ok).URL)
 	slow := 0

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Released structs convert to their released layouts, so unkeyed literals and comparisons of them still compile.
@@ -222,6 +223,7 @@ func TestFormat_SevenIsSentNothingOfEight(t *testing.T) {
 }
 
 func TestConditions_WaitForABusyRegion(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	var b client.Batch
 	b.Next(client.IfMatch("1")).PutProfile("a", 1)

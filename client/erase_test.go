@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func clientOf(t *testing.T, cfg client.Config, addresses ...string) *client.Client {
@@ -123,6 +124,7 @@ func TestErasure_IsAskedOfTheNextAddress(t *testing.T) {
 }
 
 func TestAwaitErasure_ReportsEachChangeAndOutlastsAnOutage(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	const waiting = `{"id":"a","status":"waiting","stage":"aging","waits_for":["eu"],"detail":"Logs."}`
 	cfg := client.Config{Timeout: 400 * time.Millisecond} // shorter than the pause after a 503

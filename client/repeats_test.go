@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // script is an address that gives atomic batches the responses of its script, such as "503 reserved". The last one is repeated.
@@ -35,6 +36,7 @@ func script(t *testing.T, format string, responses ...string) (url string, asked
 
 // What a caller learns about a batch with a claim, after responses that a healthy world does not give.
 func TestAtomic_ReportsNoMoreThanItKnows(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		first, second []string

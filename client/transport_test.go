@@ -9,10 +9,13 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A proxy with HTTP/2 stands before a region, and the connection to it dies without a sign: calls go on by a new one.
 func TestTransport_LeavesADeadConnection(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	region := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.ProtoMajor != 2 {
@@ -104,6 +107,7 @@ func (w *way) die() {
 
 // What a proxy asks for is heeded, in seconds or as a date.
 func TestClient_HeedsRetryAfter(t *testing.T) {
+	tier.Full(t)
 	for name, header := range map[string]func() string{
 		"seconds": func() string { return "2" },
 		"date":    func() string { return time.Now().Add(3 * time.Second).UTC().Format(http.TimeFormat) }, // without its fraction

@@ -95,7 +95,7 @@ func command(out io.Writer) *cli.Command {
 
 func programs(t *testing.T) prometheus.ExecutablePaths {
 	t.Helper()
-	p, err := prometheus.EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
+	p, err := prometheus.EnsureInstalled(t.Context(), func(string) { t.Fatal("first run `go run ./tests/install prometheus`") })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -52,7 +51,7 @@ func TestAll_GoesOn(t *testing.T) {
 	}
 }
 
-// All of them are commands with a short form, and tasks.
+// All of them are commands with a short form.
 func TestAll_ListsWhatIsThere(t *testing.T) {
 	err := run(t.Context(), t.Output(), checkoutRoot(t), "all", "-only", "moon")
 	if err == nil {
@@ -75,14 +74,10 @@ func TestAll_ListsWhatIsThere(t *testing.T) {
 			}
 		}
 	}
-	text, err := os.ReadFile("../Taskfile.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, found := range regexp.MustCompile(`(?m)^  exp:([a-z]+):`).FindAllStringSubmatch(string(text), -1) {
-		// These measure what the ledger has nothing of.
-		if task := found[1]; !slices.Contains(names, task) && !slices.Contains([]string{"all", "catchup", "scale"}, task) {
-			t.Errorf("the task exp:%s is not among all", task)
+	for _, x := range lab.Experiments() {
+		// The ledger has no figures of these.
+		if !slices.Contains(names, x.Name) && !slices.Contains([]string{"catchup", "scale", "peers"}, x.Name) {
+			t.Errorf("`exp all` omits the experiment %s", x.Name)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 const (
@@ -43,11 +44,11 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 	during := busy.p99()
 
 	if during > mostDelayed*max(before, leastWait) {
-		t.Errorf("99 of 100 local writes took up to %s in the catch-up, and %s before it", during, before)
+		tier.MissedTarget(t, "99 of 100 local writes took up to %s in the catch-up, and %s before it", during, before)
 	}
 	took := course[len(course)-1].at.Sub(course[0].at)
 	if took > mostSlower*wrote {
-		t.Errorf("eu applied in %s what us had written in %s", took, wrote)
+		tier.MissedTarget(t, "eu applied in %s what us had written in %s", took, wrote)
 	}
 	checkForecast(t, course)
 	t.Logf("caught up in %s, written in %s; local p99 %s, before %s", took, wrote, during, before)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 const (
@@ -154,7 +155,7 @@ func measureIndexBuild(t *testing.T, p *regionProcess, records int, turn time.Du
 	during.report(t, "1,000 writes/s during the build")
 	after.report(t, "1,000 writes/s after the build")
 	if ratio := during.millis(99) / before.millis(99); ratio > 3 {
-		t.Errorf("p99 during the build is %.1f times that before it, want at most 3", ratio)
+		tier.MissedTarget(t, "p99 during the build is %.1f times that before it, want at most 3", ratio)
 	}
 	for query, pattern := range map[string]string{"": "%", "&eq=07": `{"country":"07"%`} {
 		want, start := p.QueryInt(t, "us", "select count(*) from profile where value like $1", pattern), time.Now()
@@ -180,7 +181,7 @@ func measureIndexQueries(t *testing.T, small, large *regionProcess, turn time.Du
 		results[0].report(t, what+", 10,000 records")
 		results[1].report(t, what+", all records")
 		if ratio, p99 := results[1].millis(50)/results[0].millis(50), results[1].millis(99); ratio > 2 || p99 >= 10 {
-			t.Errorf("%s takes %.1f times as long, with a p99 of %.1f ms; want at most twice, and below 10 ms", what, ratio, p99)
+			tier.MissedTarget(t, "%s takes %.1f times as long, with a p99 of %.1f ms; want at most twice, and below 10 ms", what, ratio, p99)
 		}
 	}
 	compare("a page of 20 from a random place", 20, func() string {

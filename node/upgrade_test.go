@@ -20,11 +20,13 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // The regions are upgraded one after the other from a build that does not know texts. They follow each other all the time,
 // and take edits of texts once all of them read these.
 func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	former := formerBuild(t)
 	w := regiontest.New(t, regiontest.Options{ManualStart: true})

@@ -20,6 +20,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // idle is how many connections to a region are kept for later.
@@ -291,6 +292,7 @@ func TestUpstream_Bounds(t *testing.T) {
 
 // A region gets only so many bytes at once. A request beyond them goes to the next region, or is refused; a tiny one is not kept waiting.
 func TestUpstream_ShedsBytes(t *testing.T) {
+	tier.Full(t)
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	for _, r := range s.router.table.regions {
 		if err := r.upstream.bytesInFlight.Acquire(t.Context(), maxInFlightBytes-2*httpserver.MaxUnbudgetedBodyBytes); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/shipper"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // shipped returns a stream with n entries and their outbox. No peer needs any of them.
@@ -44,6 +45,7 @@ func begun(t *testing.T, l *stream.Log) uint64 {
 // A restored database reads from the stream what was written since the backup. So the stream that an erasure leaves has every
 // entry of the outbox, and no earlier one (I17).
 func TestRebuild_ForAnErasureKeepsAllThatTheOutboxHas(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	l, o := shipped(t, 1_500)
 	o.trim(101)
@@ -84,6 +86,7 @@ func TestRebuild_AfterHarmKeepsAllThatTheOutboxHas(t *testing.T) {
 
 // The shipper is killed at each point of a replacement. The next one completes the stream, even if nobody asks it to.
 func TestRebuild_CrashAnywhere(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	l, o := shipped(t, 60)
 	all := o.records(1, 60)
@@ -200,6 +203,7 @@ func TestRebuild_OnASmallDisk(t *testing.T) {
 
 // A stream that has dropped entries at its size limit is not replaced for that, and an erasure does not publish them again.
 func TestRebuild_OfAFullStream(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
 	o.salt = strings.Repeat("x", 500<<10)

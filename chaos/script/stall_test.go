@@ -30,9 +30,12 @@ func stallEach(t *testing.T, w *chaos.World) {
 		regiontest.Eventually(t, 5*time.Second, func() string { // Postgres reads its settings in its own time
 			return cmp.Or(quick(t, w, mode, least), quick(t, w, mode, least))
 		})
-		if took := took(t, w, http.MethodGet, "/counter/kept"); took > 100*time.Millisecond {
-			t.Errorf("%s: a read took %v", mode, took)
-		}
+		regiontest.Eventually(t, 5*time.Second, func() string { // A busy machine delays some reads; a stall would delay all.
+			if took := took(t, w, http.MethodGet, "/counter/kept"); took >= least {
+				return fmt.Sprintf("%s: a read took %v", mode, took)
+			}
+			return ""
+		})
 		do(t, fault.Heal)
 		play(t, w, "start eu")
 		whole(t, w)

@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/tests/kit/openapitest"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }
@@ -160,6 +161,7 @@ func link(s console.Snapshot, from, to string) console.Link {
 // TestConsole_ShowsACutAndItsHeal: both sides of a cut stay visible, what one lacks is
 // counted while it lasts, and what the heal makes of it is reported.
 func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
 	page.until("all regions agree", func(s console.Snapshot) bool {
@@ -197,6 +199,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 
 // TestConsole_GoesOnWithoutARegion: an unreachable region is reported, and the rest is shown.
 func TestConsole_GoesOnWithoutARegion(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
 	page.until("three regions serve", func(s console.Snapshot) bool {
@@ -225,6 +228,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 
 // TestConsole_MeasuresOverTheWindow: rates and quantiles are of what clients did of late.
 func TestConsole_MeasuresOverTheWindow(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	page := watch(t, serve(t, w))
 	page.until("nothing is measured while nobody writes", func(s console.Snapshot) bool {
@@ -247,6 +251,7 @@ func is(known *float64, want float64) bool { return known != nil && *known == wa
 // TestConsole_ReportsALostWriteOnce: a region that restarts counts from zero again, and has
 // lost nothing new.
 func TestConsole_ReportsALostWriteOnce(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	page := watch(t, serve(t, w))
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)

@@ -12,11 +12,13 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // TestAgreement_IsOfTheCommonVector: us is ahead of eu all the time, in every class. That is no difference. A
 // row that was changed by hand is one, also beside a key that is being written.
 func TestAgreement_IsOfTheCommonVector(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	const calm, neighbour = "calm", "near223"
@@ -58,6 +60,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 
 // TestAgreement_FindsNoDifferenceWhileRecordsEnd: regions delete ended records by themselves, and batches write several classes at once.
 func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RTT: 600 * time.Millisecond})
 	mix, err := workload.ParseMix(workload.DefaultMix)
@@ -91,6 +94,7 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 
 // TestLinks_SayWhoRelays: behind a cut the lag is that of the writes, and not of the silence.
 func TestLinks_SayWhoRelays(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
 	page := watch(t, serve(t, w))

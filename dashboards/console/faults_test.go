@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func aWorld() *topology.Topology {
@@ -115,6 +116,7 @@ func TestFaults_AreRefused(t *testing.T) {
 }
 
 func TestFaults_SayWhatChaosSays(t *testing.T) {
+	tier.Full(t)
 	c, _ := breakable(t)
 	for word, want := range map[string]struct {
 		status int

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // got returns the response of a route of the console, which must succeed.
@@ -33,6 +34,7 @@ func replied(t *testing.T, r console.RegionReply, status int, text string) {
 }
 
 func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"eu/": "eu", "us/": "us"}})
 	c, err := console.New(console.Config{Region: "us", ListenAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}, w.Topology)

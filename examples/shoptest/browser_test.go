@@ -6,14 +6,13 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"testing"
 	"time"
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/pangea-db/pangea/local/apt"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // browser is one visitor's Chromium, with cookies of its own.
@@ -24,11 +23,8 @@ type browser struct {
 
 func newBrowser(t *testing.T, region int) *browser {
 	t.Helper()
-	if _, err := exec.LookPath("chromium"); err != nil {
-		must(t, apt.Install(t.Context(), "chromium"))
-	}
 	ctx, cancel := chromedp.NewContext(context.WithoutCancel(t.Context()), chromedp.WithAllocatorOptions(
-		chromedp.ExecPath("chromium"), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()), chromedp.Flag("no-proxy-server", true)))
+		chromedp.ExecPath(tier.Program(t, "chromium")), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()), chromedp.Flag("no-proxy-server", true)))
 	t.Cleanup(func() {
 		if err := chromedp.Cancel(ctx); err != nil {
 			t.Errorf("end Chromium: %v", err)

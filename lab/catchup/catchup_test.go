@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 
 	"github.com/urfave/cli/v3"
 
@@ -24,9 +25,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 // on goes through rounds in a world of this process.
 func on(t *testing.T, w *regiontest.World, rounds int, l load.Load) (*catchUpResults, error) {
 	t.Helper()
-	if err := load.InstallWrk(t.Context(), func(note string) { t.Log(note) }); err != nil {
-		t.Fatal(err)
-	}
+	tier.Program(t, "wrk")
 	l.Rate, l.Operation, l.Connections = 200, load.Put, 32
 	f := &catchUpResults{FromRegion: "us", ToRegion: "eu", Load: l}
 	return f, f.measure(t.Context(), &experiment.World{

@@ -22,6 +22,7 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // world is a running stack of one build.
@@ -47,7 +48,7 @@ func run(t *testing.T, command ...string) {
 
 // startWorld builds a commit, and starts a world of it that ends with the test.
 func startWorld(t *testing.T, commit string, portOffset int, regions ...string) *world {
-	check(t, load.InstallWrk(t.Context(), func(note string) { t.Log(note) }))
+	tier.Program(t, "wrk")
 	root, err := os.MkdirTemp("", "speed")
 	check(t, err)
 	check(t, os.Chmod(root, 0o755))

@@ -21,6 +21,7 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestMain(m *testing.M) { regiontest.Main(m) }
@@ -28,9 +29,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 // send sends one write at a time, unless the load says how many.
 func send(t *testing.T, l load.Load, addresses ...string) load.ResponseStats {
 	t.Helper()
-	if err := load.InstallWrk(t.Context(), func(note string) { t.Log(note) }); err != nil {
-		t.Fatal(err)
-	}
+	tier.Program(t, "wrk")
 	responses, err := complete(l).Send(t.Context(), at(addresses...)...)
 	if err != nil {
 		t.Fatal(err)

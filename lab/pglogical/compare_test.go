@@ -35,7 +35,7 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	bin, err := install(t.Context(), func(note string) { t.Log(note) })
+	bin, err := install(t.Context(), func(string) { t.Fatal("first run `go run ./tests/install postgres pglogical`") })
 	if err != nil {
 		t.Fatal(err)
 	}

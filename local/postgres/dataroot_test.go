@@ -12,12 +12,14 @@ import (
 
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func silent(string) {}
 
 // A cluster runs in a folder of any name, which only its owner may enter: root's Postgres, another user, may not.
 func TestPlace_AnyFolder(t *testing.T) {
+	tier.Full(t)
 	for _, name := range []string{"plain", "-My, shop's\n" + `a\b "größe" $e %20 #f`, strings.Repeat("long", 60)} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -157,7 +159,7 @@ func wantKept(t *testing.T, folder, home string) {
 
 func start(t *testing.T, dir string) *postgres.Cluster {
 	t.Helper()
-	bin, err := postgres.EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
+	bin, err := postgres.FindBinaries(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func EnsureInstalled(ctx context.Context, progress func(string)) (Binaries, erro
 	if ctx.Err() != nil { // An interrupted search does not show that Postgres is missing.
 		return Binaries{}, ctx.Err()
 	}
-	lock, err := lockInstall() // the tests of several packages may install at once
+	lock, err := lockInstall() // Several sandboxes may start at once.
 	if err != nil {
 		return Binaries{}, err
 	}

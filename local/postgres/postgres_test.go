@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -41,6 +42,7 @@ func TestKillKeepsData(t *testing.T) {
 // TestNothingIsLeft looks for what a cluster leaves in the system's memory when it is
 // killed and removed, and when a temporary one is closed.
 func TestNothingIsLeft(t *testing.T) {
+	tier.Full(t)
 	c, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)

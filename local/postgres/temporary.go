@@ -14,9 +14,9 @@ import (
 // StartTemporary starts a throwaway Postgres cluster below parent, which the Postgres user must be able to enter. An
 // empty parent means the system's temporary directory. Close deletes the cluster.
 func StartTemporary(ctx context.Context, parent string) (*Cluster, error) {
-	bin, err := EnsureInstalled(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
+	bin, err := FindBinaries(ctx)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: `pangea postgres` installs it", err)
 	}
 	dir, err := os.MkdirTemp(parent, "pangea-postgres-")
 	if err != nil {

@@ -42,7 +42,7 @@ func TestFetched_FillsTheCache(t *testing.T) {
 
 func ensure(t *testing.T) ExecutablePaths {
 	t.Helper()
-	p, err := EnsureInstalled(t.Context(), func(note string) { t.Log(note) })
+	p, err := EnsureInstalled(t.Context(), func(string) { t.Fatal("first run `go run ./tests/install prometheus`") })
 	if err != nil {
 		t.Fatal(err)
 	}

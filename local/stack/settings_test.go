@@ -20,6 +20,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/porttest"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Up starts again what a changed topology.yaml concerns and what cannot follow it, and no more; it ends the parts
@@ -174,6 +175,7 @@ func TestDownEndsWhatTheTopologyHasNoMore(t *testing.T) {
 
 // Down kills such a part too if it does not end in time.
 func TestDownKillsWhatTheTopologyHasNoMore(t *testing.T) {
+	tier.Full(t)
 	root := newRoot(t)
 	s := openStack(t, root)
 	if err := s.Down(t.Context(), discardProgress); err != nil { // makes the directories

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/poll"
-	"github.com/pangea-db/pangea/local/apt"
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
@@ -29,16 +28,11 @@ const (
 	waitLimit = 5 * time.Minute
 )
 
-// runInSandbox prepares what needs the network, and runs the test again in new namespaces. However that process ends,
+// runInSandbox builds the image, and runs the test again in new namespaces. However that process ends,
 // the kernel then removes its children, mounts and networks.
 func runInSandbox(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Fatal("Run this test as root: it creates namespaces.")
-	}
-	for program, from := range map[string]string{"ip": "iproute2", "nft": "nftables", "setpriv": "util-linux", "openssl": "openssl", "curl": "curl"} {
-		if _, err := exec.LookPath(program); err != nil {
-			must(t, apt.Install(t.Context(), from))
-		}
 	}
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -49,9 +43,7 @@ func runInSandbox(t *testing.T) {
 	}
 	dir, tools := t.TempDir(), os.Getenv("PANGEA_KUBERNETES_BIN")
 	if tools == "" {
-		tools = dir + "/tools/bin"
-		must(t, command("micromamba", "create", "--quiet", "--yes", "--prefix", dir+"/tools", "--override-channels", "--channel", "conda-forge",
-			"etcd", "kubernetes-server=1.34", "kubernetes-client=1.34", "kubernetes-helm=4").Run())
+		t.Fatal("Run `./test slow chart`, or set PANGEA_KUBERNETES_BIN.")
 	}
 	must(t, command("../image", dir, runtime.GOARCH).Run())
 	images, _ := filepath.Glob(dir + "/*_image.tar")

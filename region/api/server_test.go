@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 	"github.com/pangea-db/pangea/tests/kit/idletest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A client that never finishes its request is cut off, and harms nobody meanwhile.
@@ -88,6 +89,7 @@ func (p punctual) Do(ctx context.Context, w region.Write) (region.Result, error)
 
 // Who goes on reading gets the whole of a large response.
 func TestServer_SteadyReader(t *testing.T) {
+	tier.Full(t)
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 2 * time.Second}, func(*api.Backends) {}))
 	const fields, length = 50, 60_000
 	for i := range fields {
@@ -231,6 +233,7 @@ func (c *crowded) Accept() (net.Conn, error) {
 
 // A database that says nothing holds no peer's request for ever, nor its place (I4, I13).
 func TestServer_PeersDoNotWaitForEver(t *testing.T) {
+	tier.Full(t)
 	limit := 100 * time.Millisecond
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{RequestTimeout: limit, SnapshotChunkTimeout: limit}, func(p *api.Backends) {
 		p.ReadLog = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.EncodedEntry, error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/bootstrap"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A region that lost its database joins the first donor's snapshot, once.
@@ -49,6 +50,7 @@ func TestBootstrapper_UsesTheFirstDonor(t *testing.T) {
 // Whatever is wrong with the first donor, nothing of its snapshot is taken, and the
 // second one's is.
 func TestBootstrapper_AsksTheNextDonor(t *testing.T) {
+	tier.Full(t)
 	eu := whole("eu")
 	stream := bytesOf(t, eu)
 	half := stream[:len(stream)/2]

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func self(home string) string { return home }
@@ -94,12 +95,13 @@ func TestElection_ACutLinkChangesNothing(t *testing.T) {
 // Regions are cut off, restarted and lost at random, and no handle is ever read in a term that is over. In the end
 // each home leads again. PANGEA_SIMULATE says how long to go on, such as 10m.
 func TestElection_NobodyReadsInATermThatIsOver(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	lasts, err := time.ParseDuration(cmp.Or(os.Getenv("PANGEA_SIMULATE"), "0s"))
 	if err != nil {
 		t.Fatalf("PANGEA_SIMULATE: %v", err)
 	}
 	begun, seed := time.Now(), uint64(0)
-	for ; seed < 36 || time.Since(begun) < lasts; seed++ {
+	for ; seed < tier.Rounds[uint64](3, 36) || time.Since(begun) < lasts; seed++ {
 		synctest.Test(t, func(t *testing.T) { storm(t, seed) })
 		if t.Failed() {
 			t.Fatalf("with seed %d", seed)
@@ -168,6 +170,7 @@ func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 // Of two regions that are cut off from each other both propose to go on alone. The one that the witness does not vote for
 // has acknowledged nothing by its own proposal.
 func TestElection_OneOfTwoProposalsHolds(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // believe gives some members another topology.yaml.
@@ -75,6 +76,7 @@ func TestElection_TwoRegionsAreAddedAtOnce(t *testing.T) {
 
 // Four of seven regions are lost for good, and one of the others has the last decisions alone. It is waited for.
 func TestElection_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	for seed := range uint64(8) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(seed, "ap", "eu", "fr", "sa", "us", "za", "zz")
@@ -121,6 +123,7 @@ func TestElection_OneFileLacksARegion(t *testing.T) {
 
 // A region is taken out of topology.yaml, and is alive behind a cut link. Nobody takes over from it before its lease ends.
 func TestElection_ARemovedLeaderHasALease(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	for offset := time.Duration(0); offset <= 800*time.Millisecond; offset += 20 * time.Millisecond {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(uint64(offset/time.Millisecond), "ap", "eu", "fr", "us")

@@ -1,5 +1,5 @@
 # The HTTP interface of regions and routers. This file is written by hand; openapi.json, which
-# they serve, is generated from it by `go generate ./region/openapi`. Tests compare both with the code
+# they serve, is converted from it at run time. Tests compare both with the code
 # and with real requests and responses.
 openapi: 3.1.1
 info:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // classes are a cache with tables of some classes.
@@ -202,6 +203,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 
 // What is cached is bounded in bytes, whatever the rows; the rows used last are among it.
 func TestTable_IsBounded(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	c := newClasses()
 	c.Update(profiles("x", "often"), nil)
 	for i := range 6000 {

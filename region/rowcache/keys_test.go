@@ -3,11 +3,14 @@ package rowcache
 import (
 	"fmt"
 	"testing"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A key that is there is never taken for one that is not, however many come; of the others few
 // are taken for ones that are.
 func TestKeySet(t *testing.T) {
+	tier.WithoutRaceDetector(t)
 	const n = 10 * initialFilterCapacity
 	k := keyFilter{scanComplete: true}
 	for i := range n {

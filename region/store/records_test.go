@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // The set of a hundred is counted for each read, so the million is also compared with a thousand, whose size is cached.
@@ -47,7 +48,7 @@ func TestTagPage_TakesAtMostTwiceAsLongAtScale(t *testing.T) {
 		}
 		t.Logf("%s: the medians in sets of %v are %v", name, sizes, medians)
 		if medians[2] > 2*slices.Min(medians) {
-			t.Errorf("%s takes more than twice as long in the largest set", name)
+			tier.MissedTarget(t, "%s takes more than twice as long in the largest set", name)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
@@ -111,6 +112,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 
 // A revoked certificate ends the links that are open, also if only one side knows of it, and makes no new one.
 func TestAccess_EndsWithARevocation(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	for _, revoked := range []string{"us", "eu"} {
 		t.Run(revoked, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
@@ -39,6 +40,7 @@ func endsWith(t *testing.T, remove func(), own *stream.Server, address string, o
 }
 
 func TestAccess_EndsWithTheAuthorityOfAPeer(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	s, world := securedServer(t)
 	root, remove := trusttest.AddRootCA(t, world.TrustPath)
@@ -48,6 +50,7 @@ func TestAccess_EndsWithTheAuthorityOfAPeer(t *testing.T) {
 }
 
 func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	world := trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
 	root, remove := trusttest.AddRootCA(t, world.TrustPath)

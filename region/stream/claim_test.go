@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // tenant is a process that reports as us on a server that others use too.
@@ -33,6 +34,7 @@ func (p tenant) report() error {
 // Of two processes that use the names of one region the first keeps them, or one of two that begin at
 // once. One that has lost its database, and is not ready, is waited for and no longer.
 func TestClaim_OneProcessHasTheNames(t *testing.T) {
+	tier.Full(t)
 	for name, c := range map[string]struct {
 		ahead bool // the first has begun when the second comes
 		ready bool // the first

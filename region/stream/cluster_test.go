@@ -15,11 +15,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A server that lets nobody in without credentials lets in a region, and a peer, with a
 // file of them. These need permissions for the region's own names only.
 func TestCluster_ShowsItsCredentials(t *testing.T) {
+	tier.Full(t)
 	address, creds := guarded(t)
 	cluster := join(t, stream.ClusterConfig{Region: "us", URL: "nats://" + address, CredentialsFile: creds, Replicas: 1})
 	l := cluster.Log(us)
@@ -65,6 +67,7 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 // One line says that no server can be reached, and one that one is again, however often
 // it was tried.
 func TestCluster_LogsOnceThatItIsUnreachable(t *testing.T) {
+	tier.Full(t)
 	cfg := config(t)
 	first := serve(t, cfg)
 	cfg.ListenAddress = first.Address()

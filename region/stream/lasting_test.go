@@ -13,10 +13,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // The server ends connections that are slow, that of its own region too. That must not end shipping.
 func TestServer_ConnectsAgain(t *testing.T) {
+	tier.Full(t)
 	s := serve(t, config(t))
 	l := openLog(t, s, us)
 	recreate(t, l, 1)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
@@ -102,6 +103,7 @@ func TestAdmit_FollowsTheTokens(t *testing.T) {
 
 // A certificate ends on the connections that are open too.
 func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r, ada, bob := newRig(t), trust.Identity{Kind: "writer", Name: "ada"}, trust.Identity{Kind: "writer", Name: "bob"}
 	ends := time.Now().Add(6 * time.Second)

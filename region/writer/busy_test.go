@@ -8,11 +8,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A table that somebody locks for long keeps a new log out; the rest goes on in the same
 // session, and so does the new log once the lock is gone.
 func TestDeliver_WhileATableIsLocked(t *testing.T) {
+	tier.Full(t)
 	r := newRig(t, nil)
 	r.write(t)
 	session := r.lastWriter(t)
@@ -51,6 +53,7 @@ func TestDeliver_WhileATableIsLocked(t *testing.T) {
 // Nor does it end the session, and with it local writes, that what waits in a locked log
 // cannot be read.
 func TestDeliver_WhileALogThatWaitsIsLocked(t *testing.T) {
+	tier.Full(t)
 	r := newRig(t, nil)
 	r.write(t)
 	session := r.lastWriter(t)

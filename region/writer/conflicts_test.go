@@ -7,11 +7,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A conflict that a merge finds is numbered in a log that is known to be this process's, or in
 // a new one: the database may be an older copy, of which the newest gave the number already.
 func TestConflicts_AreNumberedInAVerifiedLog(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := rigWithPeer(t, newDatabase(t))
 	stop := r.start(t, r.writer)

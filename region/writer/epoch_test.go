@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 var (
@@ -83,6 +84,7 @@ func TestEpoch_GoesOnWhenEveryPeerAgrees(t *testing.T) {
 // With a peer that says nothing the log ends at the first write: the peer may store
 // more of it. Two copies that do so go on under different names.
 func TestEpoch_EndsWhenAPeerIsSilent(t *testing.T) {
+	tier.Full(t)
 	begun := map[crdt.Origin]bool{}
 	for range 2 {
 		r := newRigWithPeer(t)
@@ -265,6 +267,7 @@ func TestEpoch_EndsWhenAPeerShowsARollbackLater(t *testing.T) {
 // A late finding may show that the log's epoch is already used. The log then ends, and the next has a higher epoch
 // (I14). A finding about a previous log does not affect the current one.
 func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
+	tier.Full(t)
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
 	r.waitVerified(t)
@@ -322,6 +325,7 @@ func TestEpoch_SuspicionSurvivesARestart(t *testing.T) {
 
 // A new or lost database may not know of an unreachable peer (I10).
 func TestEpoch_AnEmptyDatabaseIsDoubted(t *testing.T) {
+	tier.Full(t)
 	r := newRigWithPeer(t)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
@@ -360,6 +364,7 @@ const standstill = `
 // A writer that stood still asks its peers again before it goes on with the log: another
 // process may have taken it over from a copy.
 func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
+	tier.Full(t)
 	r := newRigWithPeer(t)
 	r.claim(0, region.Checksum{})
 	r.waitVerified(t)

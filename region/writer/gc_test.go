@@ -7,11 +7,13 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A region starts with removed fields, long texts and prefixes to pin, as after a peer was away for a day. Postgres has no
 // statistics of the tables. All of it is done, and meanwhile no write waits for it.
 func TestGarbageCollection_DelaysNoClient(t *testing.T) {
+	tier.Full(t)
 	const fields, runs, prefixes = 60_000, 60_000, 2000
 	r := &rig{dsn: newDatabase(t), editable: time.Second}
 	open := func() (stop func()) {
@@ -55,6 +57,6 @@ func TestGarbageCollection_DelaysNoClient(t *testing.T) {
 		return ""
 	})
 	if late > time.Second {
-		t.Errorf("writes waited for %s in all, beside the first %s of each", late, noticeable)
+		tier.MissedTarget(t, "writes waited for %s in all, beside the first %s of each", late, noticeable)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 var (
@@ -182,6 +183,7 @@ func (r *rig) wantBalanced(t *testing.T) {
 // I14: two histories of one log are never made one, wherever the two logs end. Nothing
 // of the snapshot is left.
 func TestJoin_RefusesAnotherHistory(t *testing.T) {
+	tier.Full(t)
 	one := newRemote("eu")
 	one.entry(nil)
 	two := one.branch()

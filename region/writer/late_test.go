@@ -11,10 +11,12 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Each write fills a group, and the queue would take 10 s. Those that have waited too long are refused, and have no effect.
 func TestDo_ALongQueueIsShed(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	const writes = 50
 	r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = 200 * time.Millisecond })
@@ -39,6 +41,7 @@ func TestDo_ALongQueueIsShed(t *testing.T) {
 
 // The request takes 4 s, and another one waits behind it.
 func TestDoAll_ALongRequestIsNotShed(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := newRig(t, func(c *writer.Config) { c.MinGroupCommitInterval = 200 * time.Millisecond })
 	r.write(t)

@@ -11,12 +11,14 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // While a commit waits for an unreachable standby, the connection breaks or the wait is cancelled. Postgres then shows
 // the commit to all sessions, but the region shows it to no client or peer until the standby has it (I1). If the
 // standby takes over instead, the outcome is unknown.
 func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	pair := newPair(t)
 	cut := func(_ *testing.T, r *rig) { r.wire.CutConnections() }

@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // pin has topology.yaml keep keys in us, and waits until one of them can be written.
@@ -112,6 +113,7 @@ func TestPins_ALostWriteIsOnlyCounted(t *testing.T) {
 
 // Each prefix that cannot be pinned is logged once, and a longer one of the same home needs no pin of its own.
 func TestPins_EachPrefixHasItsReason(t *testing.T) {
+	tier.Full(t)
 	var log buffer
 	r := newRig(t, func(c *writer.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
 	for _, w := range []region.Write{incr("c"), {Op: region.PutProfile, Key: "d", Value: "1"}} {

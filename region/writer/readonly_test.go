@@ -8,11 +8,13 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Some hosted servers become read-only before their disk is full. That is no lost database: reads go on, and
 // writes as soon as there is room.
 func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	cluster, err := postgres.StartTemporary(t.Context(), "")
 	if err != nil {

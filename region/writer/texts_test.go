@@ -9,11 +9,13 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Removed characters are deleted after a while, also in texts that are no longer edited, and characters that were typed
 // one by one become one row.
 func TestTexts_AreCollected(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := newTextRig(t, 500*time.Millisecond)
 	edit := func(key string, at, remove int, insert string) {
@@ -48,6 +50,7 @@ func TestTexts_AreCollected(t *testing.T) {
 
 // Somebody who locks the table of texts for long, to make an index, delays their collection and nothing else.
 func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	const round = time.Second
 	r := newTextRig(t, round)
@@ -80,6 +83,7 @@ func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
 // A reader's connection hangs while it reads a text that a peer has edited. The delivery ends nevertheless, so that the applier
 // can try again.
 func TestTexts_ADeliveryDoesNotWaitForEverForThem(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := newRig(t, nil)
 	db := r.sql(t)
@@ -103,6 +107,7 @@ func TestTexts_ADeliveryDoesNotWaitForEverForThem(t *testing.T) {
 
 // Texts that are edited all the time do not keep the writer from collecting others.
 func TestTexts_AreAllCollected(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := newTextRig(t, time.Second)
 	typed := func(key string) {
@@ -129,6 +134,7 @@ func TestTexts_AreAllCollected(t *testing.T) {
 // A space that was removed from an old text is collected like any other character, though it looks like the placeholder
 // for a log's last character.
 func TestTexts_SpacesAreCollected(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r := newTextRig(t, 500*time.Millisecond)
 	db := r.sql(t)

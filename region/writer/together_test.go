@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // together queues writes and an entry of eu for the same transaction. It returns the results of the writes and of the
@@ -85,6 +86,7 @@ func TestTogether_ARefusedEntry(t *testing.T) {
 // While a table is locked, writer and merge wait for it once each: after more than position.ReportTimeout in one step
 // the region would have to verify its log again.
 func TestTogether_ALockedTable(t *testing.T) {
+	tier.Full(t)
 	t.Parallel()
 	r, eu := newRig(t, slowly), newRemote("eu")
 	deliver(t, r.writer, eu.entry(nil))

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 const records, fields = 250, 2000
@@ -45,7 +47,7 @@ func TestWideRecords(t *testing.T) {
 	ratio := float64(p99(with)) / float64(p99(without))
 	t.Logf("p99 of %d writes without the expiries %v, of %d with them %v: %.2f times", len(without), p99(without), len(with), p99(with), ratio)
 	if ratio > 3 {
-		t.Error("want at most three times")
+		tier.MissedTarget(t, "want at most three times")
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestImport_AtScale(t *testing.T) {
@@ -38,7 +39,7 @@ func importUsers(t *testing.T, users int) {
 	}'`, strconv.Itoa(users))
 
 	if took := w.measureImports(""); took > 3*time.Minute {
-		t.Errorf("the import took %v, want under 3 minutes", took)
+		tier.MissedTarget(t, "the import took %v, want under 3 minutes", took)
 	}
 	begun := time.Now()
 	w.run("pangea verify --timeout 5m")

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/tests/kit/tier"
 	"github.com/pangea-db/pangea/tests/simulation"
 )
 
@@ -23,7 +24,7 @@ func TestSimulation_KeepsEveryPromise(t *testing.T) {
 		steps, one = read(t, file), true
 	}
 	if !one {
-		search(t, duration(t, 25*time.Second))
+		search(t, searchDuration(t))
 		return
 	}
 	t.Logf("the schedule:\n%s", simulation.FormatSchedule(steps))
@@ -113,10 +114,11 @@ func read(t *testing.T, file string) []simulation.Step {
 	return steps
 }
 
-func duration(t *testing.T, usual time.Duration) time.Duration {
+// searchDuration returns PANGEA_SIMULATE, or 0 if it is not set.
+func searchDuration(t *testing.T) time.Duration {
 	text := os.Getenv("PANGEA_SIMULATE")
 	if text == "" {
-		return usual
+		return 0
 	}
 	d, err := time.ParseDuration(text)
 	if err != nil {
@@ -125,20 +127,25 @@ func duration(t *testing.T, usual time.Duration) time.Duration {
 	return d
 }
 
-// fixed is the number of seeds that every run tries first.
+// fixed is the number of seeds that the full tier plays, and that a search tries first.
 const fixed = 300
 
-// search plays schedules on two processors until one fails, which it makes small.
+// search plays schedules on two processors until one fails, which it makes small. If lasts is 0, it plays a fixed
+// number of them, however slow the machine is.
 func search(t *testing.T, lasts time.Duration) {
-	searches := os.Getenv("PANGEA_SIMULATE") != ""
+	last := tier.Rounds[uint64](20, fixed)
 	begun, random := time.Now(), uint64(time.Now().UnixNano())
-	var played, failed, etags, conditions atomic.Uint64
+	var drawn, played, failed, etags, conditions atomic.Uint64
 	t.Run("seeds", func(t *testing.T) {
 		for worker := range 2 {
 			t.Run(strconv.Itoa(worker), func(t *testing.T) {
 				t.Parallel()
-				for time.Since(begun) < lasts && failed.Load() == 0 && (searches || played.Load() < fixed) {
-					seed := played.Add(1)
+				for failed.Load() == 0 {
+					seed := drawn.Add(1)
+					if seed > last && time.Since(begun) >= lasts {
+						return
+					}
+					played.Add(1)
 					if seed > fixed {
 						seed += random
 					}
@@ -171,7 +178,7 @@ func TestSimulation_Regressions(t *testing.T) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
 			steps := read(t, file)
-			for seed := range uint64(3) {
+			for seed := range tier.Rounds[uint64](1, 3) {
 				if _, err := simulation.Run(t, seed, steps, slog.New(slog.DiscardHandler)); err != nil {
 					t.Fatalf("with seed %d: %v", seed, err)
 				}

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // both tests Postgres and the simulated database.
@@ -26,6 +27,7 @@ func both(t *testing.T, test func(t *testing.T, create func(t testing.TB, name s
 
 // Whatever two regions do, and whatever happens to them, the simulated database responds to each call as Postgres does.
 func TestStore_SimulationMatchesPostgres(t *testing.T) {
+	tier.Full(t)
 	for seed := range uint64(2) {
 		var responses [][]string
 		both(t, func(t *testing.T, create func(testing.TB, string) server) {

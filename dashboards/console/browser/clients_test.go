@@ -19,6 +19,7 @@ import (
 
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 //go:embed testdata/use.js
@@ -56,12 +57,12 @@ $`)
 // TestPrograms: what other languages have for HTTP works with what it sends by itself.
 func TestPrograms(t *testing.T) {
 	us := served(t)
-	for _, c := range []struct{ program, from, file string }{
-		{"node", "nodejs", "node.js"}, {"python3", "python3", "use.py"}, {"java", "default-jdk-headless", "Use.java"},
+	for _, c := range []struct{ program, file string }{
+		{"node", "node.js"}, {"python3", "use.py"}, {"java", "Use.java"},
 	} {
 		for part, address := range map[string]string{"router": us.Router, "region": us.HTTP} {
 			t.Run(c.program+" at the "+part, func(t *testing.T) {
-				out, err := exec.CommandContext(t.Context(), installed(t, c.program, c.from), filepath.Join("testdata", c.file), "http://"+address, c.program+part).CombinedOutput()
+				out, err := exec.CommandContext(t.Context(), tier.Program(t, c.program), filepath.Join("testdata", c.file), "http://"+address, c.program+part).CombinedOutput()
 				if err != nil {
 					t.Fatalf("%v: %s", err, out)
 				}

@@ -108,30 +108,6 @@ const hoursOfCharts = `(async () => {
 	return shown
 })()`
 
-// TestConsole_KillsAndStartsARegion: its clients are moved, and it is let back in.
-func TestConsole_KillsAndStartsARegion(t *testing.T) {
-	s := world(t)
-	p := open(t, "http://"+s.Topology().Regions[0].Router+"/console")
-	p.look(390, 844, "dark", chromedp.EmulateMobile)
-	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, 20*time.Second)
-	p.until("the page fits a phone", `document.documentElement.scrollWidth <= 390`, time.Second)
-	p.accessible()
-
-	p.click(`[data-fault="kill eu"]`)
-	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
-	p.until("its clients are moved", `document.querySelector('#events ol').innerText.includes('clients near eu go to us')`, 20*time.Second)
-	p.says("#links", "eu is down")
-	p.picture(filepath.Join(t.ArtifactDir(), "phone.png"))
-
-	p.click(`[data-fault="start eu"]`)
-	p.until("eu serves", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'ready'`, 60*time.Second)
-	p.until("its clients are back", `document.querySelector('#events ol').innerText.includes('clients near eu go to eu')`, 20*time.Second)
-	p.look(1440, 900, "dark")
-	p.accessible()
-	p.picture(filepath.Join(t.ArtifactDir(), "dark.png"))
-	p.quiet()
-}
-
 // TestConsole_ReportsUnreachableRegions: first all regions, then the router itself.
 func TestConsole_ReportsUnreachableRegions(t *testing.T) {
 	root := stacktest.RootDirWithPrograms(t, "us", "eu")

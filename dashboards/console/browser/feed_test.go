@@ -23,6 +23,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
 
@@ -94,7 +95,7 @@ func launch(t *testing.T, browser, authority, url string) {
 	if err := os.MkdirAll(profile, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	certutil := exec.Command(installed(t, "certutil", "libnss3-tools"), "-A", "-d", "sql:"+profile, "-n", "pangea", "-t", "C,,", "-i", authority)
+	certutil := exec.Command(tier.Program(t, "certutil"), "-A", "-d", "sql:"+profile, "-n", "pangea", "-t", "C,,", "-i", authority)
 	if out, err := certutil.CombinedOutput(); err != nil {
 		t.Fatalf("certutil: %v: %s", err, out)
 	}
@@ -102,7 +103,7 @@ func launch(t *testing.T, browser, authority, url string) {
 	if browser == "chromium" {
 		flags = []string{"--no-sandbox", "--no-proxy-server", "--disable-background-networking", "--remote-debugging-port=0", "--user-data-dir=" + home}
 	}
-	cmd := exec.CommandContext(t.Context(), installed(t, browser, browser), append(flags, "--headless", url)...)
+	cmd := exec.CommandContext(t.Context(), tier.Program(t, browser), append(flags, "--headless", url)...)
 	cmd.Env, cmd.SysProcAttr = append(os.Environ(), "HOME="+home), &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	if err := cmd.Start(); err != nil {

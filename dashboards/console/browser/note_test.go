@@ -17,6 +17,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // TestDraft runs the tests of the note's rules. Node takes the page's modules for such beside a package.json.
@@ -34,7 +35,7 @@ func TestDraft(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	test := exec.CommandContext(t.Context(), installed(t, "node", "nodejs"), "--test", dir)
+	test := exec.CommandContext(t.Context(), tier.Program(t, "node"), "--test", dir)
 	if out, err := test.CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}

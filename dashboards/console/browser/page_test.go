@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"iter"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -17,7 +16,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"github.com/pangea-db/pangea/local/apt"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // page is a tab of Chromium that shows a console.
@@ -31,7 +30,7 @@ type page struct {
 func open(t *testing.T, url string) *page {
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(context.WithoutCancel(t.Context()), chromedp.WithAllocatorOptions(
-		chromedp.ExecPath(installed(t, "chromium", "chromium")), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()),
+		chromedp.ExecPath(tier.Program(t, "chromium")), chromedp.NoSandbox, chromedp.UserDataDir(t.TempDir()),
 		chromedp.Flag("no-proxy-server", true), chromedp.Flag("host-resolver-rules", "MAP *.test 127.0.0.1")))
 	t.Cleanup(func() {
 		if err := chromedp.Cancel(ctx); err != nil {
@@ -42,21 +41,6 @@ func open(t *testing.T, url string) *page {
 	p := &page{t: t, ctx: ctx, said: chromedp.Console(ctx)}
 	p.do(chromedp.Navigate(url))
 	return p
-}
-
-// installed returns where a program is, which a Debian package has if it is missing.
-func installed(t *testing.T, program, from string) string {
-	t.Helper()
-	if _, err := exec.LookPath(program); err != nil {
-		if err := apt.Install(t.Context(), from); err != nil {
-			t.Fatal(err)
-		}
-	}
-	path, err := exec.LookPath(program)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return path
 }
 
 // stepTimeout bounds one step.

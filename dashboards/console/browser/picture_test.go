@@ -9,22 +9,8 @@ import (
 	"image/color"
 	"image/png"
 	"maps"
-	"os"
 	"slices"
-	"testing"
-
-	"github.com/pangea-db/pangea/local/apt"
 )
-
-// installFont installs the font of the pictures in docs/images. Call it before the browser starts.
-func installFont(t *testing.T) {
-	t.Helper()
-	if _, err := os.Stat("/usr/share/doc/fonts-inter"); err != nil {
-		if err := apt.Install(t.Context(), "fonts-inter"); err != nil {
-			t.Log("the pictures will have another font:", err)
-		}
-	}
-}
 
 // small redraws a picture in its 256 most frequent colours, which takes a third of the
 // bytes: a page has few, and shades of them at the edges of characters.

@@ -56,7 +56,6 @@ func (p *page) scrollTo(selector string) {
 }
 
 func TestRecords_AreEditedAndRestored(t *testing.T) {
-	installFont(t)
 	root := apart(t)
 	stacktest.EditTopology(t, root, func(top *topology.Topology) { top.Pins = region.Pins{"gdpr/": "eu"} })
 	s := start(t, root)

@@ -15,7 +15,6 @@ import (
 // first one begins in an empty world, and the wide ones take the README's pictures.
 func TestTour_KeepsItsPromises(t *testing.T) {
 	s := world(t)
-	installFont(t)
 	for _, width := range []int64{1440, 390} {
 		for _, scheme := range []string{"light", "dark"} {
 			t.Run(fmt.Sprint(width, " ", scheme), func(t *testing.T) {

@@ -1,3 +1,5 @@
+//go:build defects
+
 package defects_test
 
 import (

@@ -9,18 +9,15 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/pangea-db/pangea/local/apt"
 	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
-// StartPgBouncer runs PgBouncer with config until the test ends, and returns its address. It installs the program if
-// necessary.
+// StartPgBouncer runs PgBouncer with config until the test ends, and returns its address. In the quick tier it skips
+// the test.
 func StartPgBouncer(t testing.TB, config string) (address string) {
 	t.Helper()
-	const program = "/usr/sbin/pgbouncer"
-	if _, err := os.Stat(program); err != nil {
-		must(t, apt.Install(t.Context(), "pgbouncer"))
-	}
+	program := tier.Program(t, "pgbouncer")
 	address = porttest.Address(t)
 	host, port, _ := net.SplitHostPort(address)
 	config += fmt.Sprintf("\nlisten_addr = %s\nlisten_port = %s\nunix_socket_dir =\nauth_type = any\n", host, port)

@@ -19,6 +19,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/linktest"
 	"github.com/pangea-db/pangea/tests/kit/porttest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // Options configures a World. The zero value gives three regions with round trips of 20 ms.
@@ -34,6 +35,7 @@ type Options struct {
 	NATSClusterRegion string             // a region that publishes its log to an external NATS cluster instead of an embedded server
 	ShareNATSWith     *World             // another test deployment whose NATS cluster this one reuses
 	NATSWorldName     string             // the name that distinguishes this deployment from others in the NATS cluster
+	Quick             bool               // whether the quick tier runs this world too
 }
 
 // World is a set of regions in this process.
@@ -59,9 +61,12 @@ type runningRegion struct {
 	topologyReloads chan *topology.Topology
 }
 
-// New starts a world, and waits until every region is ready.
+// New starts a world, and waits until every region is ready. In the quick tier it skips the test, unless opts.Quick is set.
 func New(t testing.TB, opts Options) *World {
 	t.Helper()
+	if !opts.Quick {
+		tier.Full(t)
+	}
 	if len(opts.Regions) == 0 {
 		opts.Regions = []string{"us", "eu", "ap"}
 	}

@@ -8,11 +8,15 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
-// RootDirWithPrograms is like RootDir, but the directory also contains the compiled programs.
+// RootDirWithPrograms is like RootDir, but the directory also contains the compiled programs. In the quick tier it skips
+// the test.
 func RootDirWithPrograms(t testing.TB, regions ...string) string {
 	t.Helper()
+	tier.Full(t)
 	dir, err := buildProgramsOnce()
 	if err != nil {
 		t.Fatal(err)

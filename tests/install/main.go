@@ -1,0 +1,107 @@
+// Command install installs the programs that tests need, unless they exist. Scripts run it before the tests, which
+// install nothing themselves.
+//
+//	go run ./tests/install postgres chromium
+//
+// Postgres and Prometheus can be installed by any user. The others need root and apt-get; without those, the command
+// names all missing Debian packages.
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/pangea-db/pangea/local/apt"
+	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/local/prometheus"
+)
+
+func main() {
+	log.SetFlags(0)
+	if err := run(context.Background(), os.Args[1:]); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func run(ctx context.Context, names []string) error {
+	if len(names) == 0 {
+		return errors.New("name the programs to install, as in: go run ./tests/install postgres chromium")
+	}
+	var missing []string
+	for _, name := range names {
+		packages, err := prepare(ctx, name)
+		if err != nil {
+			return err
+		}
+		missing = append(missing, strings.Fields(packages)...)
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+	if apt.CanInstall() {
+		log.Printf("installing %s with apt-get", strings.Join(missing, ", "))
+	}
+	return apt.Install(ctx, missing...)
+}
+
+// prepare installs the named program if Pangea has an installer for it. Otherwise it returns the Debian packages that
+// are missing, separated by spaces.
+func prepare(ctx context.Context, name string) (packages string, err error) {
+	progress := func(note string) { log.Print(note) }
+	switch name {
+	case "postgres":
+		_, err = postgres.EnsureInstalled(ctx, progress)
+	case "prometheus":
+		_, err = prometheus.EnsureInstalled(ctx, progress)
+	case "pglogical":
+		return missingPglogical(ctx)
+	case "fonts-inter": // The font only affects pictures, so it is optional.
+		if !exists("/usr/share/doc/fonts-inter") && apt.CanInstall() {
+			packages = name
+		}
+	default:
+		if _, err := exec.LookPath(name); err != nil && !exists("/usr/sbin/"+name) {
+			packages = packagesOf(name)
+		}
+	}
+	return packages, err
+}
+
+// packagesOf returns the Debian packages that provide a program.
+func packagesOf(program string) string {
+	return cmp.Or(map[string]string{
+		"cc":       "gcc libc6-dev",
+		"certutil": "libnss3-tools",
+		"ip":       "iproute2",
+		"javac":    "default-jdk-headless",
+		"nft":      "nftables",
+		"npm":      "nodejs npm",
+		"psql":     "postgresql-client",
+		"setpriv":  "util-linux",
+	}[program], program)
+}
+
+// missingPglogical returns the package of pglogical for the installed Postgres, or "" if that has the extension.
+func missingPglogical(ctx context.Context) (string, error) {
+	bin, err := postgres.FindBinaries(ctx)
+	if err != nil {
+		return "", err
+	}
+	server, err := filepath.EvalSymlinks(bin.Path("postgres"))
+	if err != nil || exists(filepath.Join(server, "../../lib/pglogical.so")) {
+		return "", err
+	}
+	return fmt.Sprintf("postgresql-%d-pglogical", bin.Version), nil
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
