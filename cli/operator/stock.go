@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/urfave/cli/v3"
 
@@ -19,7 +18,6 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
-	"github.com/pangea-db/pangea/region/trust"
 )
 
 const stockHelp = `Shows how many units are left, how many of them each region can sell, and how many are
@@ -67,15 +65,16 @@ func releaseStock(ctx context.Context, c *cli.Command, topo *topology.Topology) 
 	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxStockUnitsPerWrite {
 		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
-	releaser := regionsForKey(topo, key)[0]
-	before, err := sendOnce(ctx, topo, releaser, request.Read("stock", key))
+	shop := newStockClient(topo, program.ProgressWriter(c))
+	releaser := shop.regionsForKey(key)[:1]
+	before, err := shop.read(ctx, releaser, key)
 	switch {
 	case err != nil:
 		return fmt.Errorf("nothing was released: %w", err)
-	case before.Frozen == 0:
+	case before.FrozenUnits == 0:
 		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
-	response, err := sendOnce(ctx, topo, releaser, request.ReleaseFrozenStock(key, n))
+	response, err := shop.send(ctx, releaser, request.ReleaseFrozenStock(key, n))
 	if err != nil {
 		return stockWriteError(err, "released")
 	}
@@ -84,7 +83,7 @@ func releaseStock(ctx context.Context, c *cli.Command, topo *topology.Topology) 
 		Released int64  `json:"released"`
 		Dropped  int64  `json:"dropped"`
 		Left     int64  `json:"left"`
-	}{key, n, max(0, before.Frozen-n), response.Left}
+	}{key, n, max(0, before.FrozenUnits-n), response.Left}
 	return program.PrintResult(c, done, func(w io.Writer) {
 		fmt.Fprintf(w, "%q: %d released, %d dropped, %d on sale\n", key, n, done.Dropped, done.Left)
 	})
@@ -98,26 +97,12 @@ func freezeStock(ctx context.Context, c *cli.Command, topo *topology.Topology) e
 	if err != nil {
 		return err
 	}
-	if _, err := sendOnce(ctx, topo, r.Name, request.FreezeStock(r.Name)); err != nil {
+	if _, err := newStockClient(topo, program.ProgressWriter(c)).send(ctx, []string{r.Name}, request.FreezeStock(r.Name)); err != nil {
 		return stockWriteError(err, "frozen")
 	}
 	return program.PrintResult(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
 		fmt.Fprintf(w, "the units that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have received the change\n", r.Name)
 	})
-}
-
-// stockRequestTimeout is longer than a region's own timeout, so that the region's error response arrives first.
-const stockRequestTimeout = 15 * time.Second
-
-// sendOnce sends a request to the named region, and does not retry it.
-func sendOnce(ctx context.Context, topo *topology.Topology, regionName string, r request.Request) (request.Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, stockRequestTimeout)
-	defer cancel()
-	response, err := request.Do(ctx, trust.NewUnproxiedClient(topo), topo.URLs()[regionName], r)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", regionName, err)
-	}
-	return response, err
 }
 
 // stockWriteError wraps err with a message that says whether the write certainly failed or may have taken effect.
