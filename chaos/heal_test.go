@@ -131,7 +131,7 @@ func TestPause_IsShownAndEndedByAStart(t *testing.T) {
 	if r := w.Status(t.Context()).Regions[1]; r.Process != chaos.Paused || r.StatusError == "" {
 		t.Errorf("after the pause eu is %+v, want it paused", r)
 	}
-	if took := time.Since(begun); took > time.Second {
+	if took := time.Since(begun); took >= 2*time.Second { // the timeout of a request for the status
 		t.Errorf("the status waited %v for a region that is paused", took)
 	}
 	if err := start.Heal(t.Context()); err != nil {

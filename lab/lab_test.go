@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/lab"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestExperiments_RefuseWhatCannotBeRecorded(t *testing.T) {
@@ -43,7 +44,7 @@ func checkout(t *testing.T, root string) {
 		{"init", "-q"},
 		{"-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-q", "--allow-empty", "-m", "empty"},
 	} {
-		if out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", root}, args...)...).CombinedOutput(); err != nil {
+		if out, err := exec.CommandContext(t.Context(), tier.Program(t, "git"), append([]string{"-C", root}, args...)...).CombinedOutput(); err != nil {
 			t.Fatalf("git %s: %v: %s", args[0], err, out)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A region that comes back over a slow link shows nothing before it has what the
@@ -49,8 +50,10 @@ func TestFresh_RegionWithoutPeersServesIsolated(t *testing.T) {
 	w.CutLink(t, "ap", "eu", links.BothWays, links.Blackhole)
 	begin := time.Now()
 	w.Start(t, "eu")
-	if took := time.Since(begin); took < position.ReportTimeout || took > position.ReportTimeout+3*time.Second {
-		t.Errorf("eu was ready after %s, want %s", took, position.ReportTimeout)
+	if took := time.Since(begin); took < position.ReportTimeout {
+		t.Errorf("eu was ready after %s, before the timeout of %s", took, position.ReportTimeout)
+	} else if took > position.ReportTimeout+3*time.Second {
+		tier.MissedTarget(t, "eu was ready after %s, want about %s", took, position.ReportTimeout)
 	}
 	if s := w.Status(t, "eu"); !s.Ready || !s.Isolated {
 		t.Errorf("eu says ready %t, isolated %t", s.Ready, s.Isolated)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // smallDisk is a small file system of its own, in memory, which a test may fill.
@@ -17,6 +19,7 @@ type smallDisk struct {
 // root or a system that lets users have name spaces of their own: without, the test fails.
 func newDisk(t testing.TB, bytes int64) *smallDisk {
 	t.Helper()
+	tier.Full(t) // The quick tier needs no right to mount.
 	dir, err := os.MkdirTemp("", "pangea-disk-")
 	if err == nil {
 		err = os.Chmod(dir, 0o755) //nolint:gosec // the account of Postgres must get in

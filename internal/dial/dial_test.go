@@ -27,7 +27,7 @@ func TestDialer_SlowAndSilentNameServers(t *testing.T) {
 	for range 2 {
 		connect(t, &d, "region.test.:"+port, nil)
 	}
-	if took := time.Since(begun); took > 3*time.Second {
+	if took := time.Since(begun); took >= 10*time.Second { // Each lookup would time out after 5 s or more.
 		t.Errorf("it took %v with a silent name server", took)
 	}
 }

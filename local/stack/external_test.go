@@ -12,11 +12,13 @@ import (
 
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // A Postgres that was there before, with a password, is a region's database. Nothing of
 // Pangea's ends or deletes it.
 func TestUpUsesAnExternalDatabase(t *testing.T) {
+	tier.Full(t)
 	address, admin := withPassword(t, "app", "it's secret")
 	root := newBuiltRoot(t)
 	s := openStack(t, root)

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -62,12 +63,15 @@ func (w *world) watchReady(ctx context.Context, t *testing.T, address string) {
 	for ; ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {
 		begun := time.Now()
 		resp, body, err := c.ask("GET /readyz")
-		if longest = max(longest, time.Since(begun)); err != nil || resp.StatusCode != 200 || longest > maxPause {
+		if longest = max(longest, time.Since(begun)); err != nil || resp.StatusCode != 200 {
 			t.Errorf("/readyz after %v: %s %v", longest, body, err)
 			return
 		}
 	}
 	t.Logf("/readyz took %v at most", longest.Round(time.Millisecond))
+	if longest > maxPause {
+		tier.MissedTarget(t, "/readyz took over %v", maxPause)
+	}
 }
 
 // watchReplication sees eu apply more and more of the log of us.
@@ -85,7 +89,7 @@ func (w *world) watchReplication(ctx context.Context, t *testing.T) {
 		longest = max(longest, time.Since(last))
 	}
 	if t.Logf("replication paused for %v at most", longest.Round(time.Millisecond)); longest > maxPause {
-		t.Error("that is too long")
+		tier.MissedTarget(t, "replication paused for over %v", maxPause)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/cli/cert"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
@@ -61,7 +62,7 @@ func (w *world) describe(t *testing.T, topology []byte) {
 		w.Stack, err = stack.Open(w.root)
 	}
 	if err == nil {
-		_, err = stack.MakeCredentials(w.Topology())
+		_, err = cert.MakeCredentials(w.Topology())
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,6 @@ package browser
 import (
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 )
@@ -16,19 +15,19 @@ func TestConsole_KillsAndStartsARegion(t *testing.T) {
 	s := world(t)
 	p := open(t, "http://"+s.Topology().Regions[0].Router+"/console")
 	p.look(390, 844, "dark", chromedp.EmulateMobile)
-	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, 20*time.Second)
-	p.until("the page fits a phone", `document.documentElement.scrollWidth <= 390`, time.Second)
+	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, stepTimeout)
+	p.until("the page fits a phone", `document.documentElement.scrollWidth <= 390`, stepTimeout)
 	p.accessible()
 
 	p.click(`[data-fault="kill eu"]`)
-	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
-	p.until("its clients are moved", `document.querySelector('#events ol').innerText.includes('clients near eu go to us')`, 20*time.Second)
+	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, stepTimeout)
+	p.until("its clients are moved", `document.querySelector('#events ol').innerText.includes('clients near eu go to us')`, stepTimeout)
 	p.says("#links", "eu is down")
 	p.picture(filepath.Join(t.ArtifactDir(), "phone.png"))
 
 	p.click(`[data-fault="start eu"]`)
-	p.until("eu serves", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'ready'`, 60*time.Second)
-	p.until("its clients are back", `document.querySelector('#events ol').innerText.includes('clients near eu go to eu')`, 20*time.Second)
+	p.until("eu serves", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'ready'`, stepTimeout)
+	p.until("its clients are back", `document.querySelector('#events ol').innerText.includes('clients near eu go to eu')`, stepTimeout)
 	p.look(1440, 900, "dark")
 	p.accessible()
 	p.picture(filepath.Join(t.ArtifactDir(), "dark.png"))
