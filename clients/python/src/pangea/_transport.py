@@ -9,6 +9,7 @@ import contextlib
 import queue
 import ssl
 import time
+import weakref
 from collections.abc import AsyncIterator
 
 import anyio
@@ -91,10 +92,13 @@ class AsyncTransport:
     """The counterpart of BlockingTransport for asyncio."""
 
     def __init__(self, tls: ssl.SSLContext, size: int) -> None:
-        self._calls = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=size))
-        self._feeds = httpx.AsyncHTTPTransport(tls, limits=httpx.Limits(max_connections=None))
+        # A pool of httpx never frees a connection whose first request was cancelled. So each request borrows a pool
+        # of its own, which has one connection, and is discarded after any failure.
+        self._tls = tls
+        self._idle: list[httpx.AsyncHTTPTransport] = []
+        self._open: weakref.WeakSet[httpx.AsyncHTTPTransport] = weakref.WeakSet()
         self._loop: asyncio.AbstractEventLoop | None = None
-        self._slots = asyncio.Semaphore(size)  # The queue of httpx takes quadratic time in the waiting requests.
+        self._slots = asyncio.Semaphore(size)
 
     async def send(self, request: httpx.Request, timeout: float, pooled: bool, stream: bool) -> httpx.Response:
         self._loop = self._loop or asyncio.get_running_loop()
@@ -105,17 +109,36 @@ class AsyncTransport:
         with anyio.move_on_after(timeout):
             async with self._slots if pooled else contextlib.nullcontext():
                 failure = httpx.ReadTimeout
-                response = await (self._calls if pooled else self._feeds).handle_async_request(request)
-                if stream and response.is_success:
-                    request.extensions["timeout"]["read"] = _FEED_TIMEOUT
-                else:
-                    await response.aread()
-                return response
+                return await self._exchange(request, stream)
         raise failure("timed out")
 
+    def _borrow(self, stream: bool) -> httpx.AsyncHTTPTransport:
+        if self._idle and not stream:
+            return self._idle.pop()
+        pool = httpx.AsyncHTTPTransport(self._tls, limits=httpx.Limits(max_keepalive_connections=0 if stream else 1))
+        self._open.add(pool)
+        return pool
+
+    async def _exchange(self, request: httpx.Request, stream: bool) -> httpx.Response:
+        pool = self._borrow(stream)
+        try:
+            response = await pool.handle_async_request(request)
+            if stream and response.is_success:
+                request.extensions["timeout"]["read"] = _FEED_TIMEOUT
+                response.extensions["pool"] = pool  # This keeps it in _open for as long as the feed runs.
+            else:
+                await response.aread()
+        except BaseException:
+            with anyio.CancelScope(shield=True):
+                await pool.aclose()
+            raise
+        if not stream:
+            self._idle.append(pool)
+        return response
+
     async def close(self) -> None:
-        await self._calls.aclose()
-        await self._feeds.aclose()
+        for pool in list(self._open):
+            await pool.aclose()
 
     @staticmethod
     @contextlib.asynccontextmanager

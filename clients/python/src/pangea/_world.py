@@ -1,13 +1,14 @@
 """What the sessions of a client share: addresses, credentials, pins and idempotency keys."""
 
 import math
+import os
 import re
 import ssl
 import threading
 import time
-from collections.abc import AsyncIterator, Iterable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Sequence
 from contextlib import asynccontextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 
 import httpx
@@ -29,7 +30,6 @@ class Endpoint:
     """An address, and the result of its last health check."""
 
     address: str
-    transport: Transport
     region: str = ""
     router: bool = False
     checked_at: float = -math.inf
@@ -39,8 +39,17 @@ class Endpoint:
         return time.monotonic() - self.failed_at < _FAILURE_MEMORY
 
 
+@dataclass
+class _ProcessState:
+    """What a forked process must not inherit: connections, and locks that threads of its parent may hold."""
+
+    transports: dict[Endpoint, Transport]
+    busy: set[object] = field(default_factory=set)
+    lock: threading.Lock = field(default_factory=threading.Lock)
+
+
 class World:
-    """The state of a client. Threads may share it."""
+    """The state of a client. Threads and forked processes may share it."""
 
     def __init__(self, addresses: str | Sequence[str], options: ClientOptions, transport: type[Transport]) -> None:
         check_options(options, ClientOptions)
@@ -55,11 +64,19 @@ class World:
             raise ValueError("A client needs an address, and a positive timeout and max_connections.")
         tls = options.get("tls") or ssl.create_default_context(cafile=options.get("ca_file"))
         urls = ",".join(strings(addresses)).split(",")
-        self.endpoints = [Endpoint(self._check_address(a.strip()), transport(tls, size)) for a in urls]
+        self.endpoints = [Endpoint(self._check_address(a.strip())) for a in urls]
         self.written_at: dict[tuple[str, str], tuple[Endpoint, str]] = {}
         self._homes: dict[str, str] = {}
-        self._busy: set[object] = set()
-        self._lock = threading.Lock()
+        self._new_transport: Callable[[], Transport] = lambda: transport(tls, size)
+        self._processes: dict[int, _ProcessState] = {}
+
+    @property
+    def _process(self) -> _ProcessState:
+        # The process id also reveals a fork in C code, which may skip the hooks of os.register_at_fork. The parent's
+        # state is kept, because closing its connections here could end them there too.
+        if (pid := os.getpid()) not in self._processes:
+            self._processes.setdefault(pid, _ProcessState({e: self._new_transport() for e in self.endpoints}))
+        return self._processes[pid]
 
     def _check_address(self, address: str) -> str:
         url = httpx.URL(address)
@@ -90,7 +107,7 @@ class World:
         sent = httpx.Request(request.method, endpoint.address + request.path, headers=headers, content=request.body)
         pooled = not request.stream and request.path != "/healthz"
         try:
-            return await endpoint.transport.send(sent, max(timeout, 0.001), pooled, request.stream)
+            return await self._process.transports[endpoint].send(sent, max(timeout, 0.001), pooled, request.stream)
         except httpx.TransportError as error:
             if not isinstance(error, httpx.PoolTimeout):
                 endpoint.failed_at = time.monotonic()
@@ -142,9 +159,9 @@ class World:
         """Hold the lock of this name. It polls, so that it serves both threads and tasks."""
         pause = 0.002
         while True:
-            with self._lock:
-                if name not in self._busy:
-                    self._busy.add(name)
+            with self._process.lock:
+                if name not in self._process.busy:
+                    self._process.busy.add(name)
                     break
             if time.monotonic() > deadline:
                 raise UnreachableError("The call timed out while it waited for an earlier one.")
@@ -152,18 +169,18 @@ class World:
         try:
             yield
         finally:
-            self._busy.remove(name)
+            self._process.busy.discard(name)
 
     def remember(self, key: tuple[str, str], endpoint: Endpoint, region: str) -> None:
         """Note where a write with a chosen idempotency key may have been made."""
-        with self._lock:
+        with self._process.lock:
             self.written_at.pop(key, None)
             self.written_at[key] = endpoint, region
             if len(self.written_at) > _MAX_CHOSEN_KEYS:
                 del self.written_at[next(iter(self.written_at))]
 
     def pin(self, prefix: str, home: str) -> None:
-        with self._lock:
+        with self._process.lock:
             if prefix:
                 self._homes = self._homes | {prefix: home}
 
@@ -177,5 +194,5 @@ class World:
 
     async def close(self) -> None:
         self.closed = True
-        for endpoint in self.endpoints:
-            await endpoint.transport.close()
+        for transport in self._process.transports.values():
+            await transport.close()

@@ -2,7 +2,6 @@
 
 import atexit
 import hashlib
-import os
 import threading
 from typing import Any
 
@@ -13,16 +12,16 @@ from django.core.exceptions import ImproperlyConfigured
 
 from . import BehindError, Client, ConditionError, ProblemError
 
-_clients: dict[tuple[int, str], Client] = {}
+_clients: dict[str, Client] = {}
 _lock = threading.Lock()
 
 
 def get_client() -> Client:
-    """Return this process's client for the setting PANGEA, which holds the arguments of Client."""
+    """Return the shared client for the setting PANGEA, which holds the arguments of Client."""
     options = {name.lower(): value for name, value in getattr(settings, "PANGEA", {}).items()}
     if "addresses" not in options:
         raise ImproperlyConfigured('Add a setting such as PANGEA = {"addresses": ["http://localhost:8081"]}.')
-    key = os.getpid(), repr(options)  # A forked worker must not use its parent's connections.
+    key = repr(options)
     with _lock:
         if key not in _clients:
             _clients[key] = Client(**options)
