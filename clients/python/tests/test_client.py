@@ -6,6 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 
+import httpx
 import pytest
 
 import pangea
@@ -28,6 +29,20 @@ def test_vectors_merge_by_region_and_epoch():
 @pytest.mark.parametrize("cookie", [None, "junk", "us=1\r\nX: y", "us=9223372036854775808", "%ff"])
 def test_an_invalid_cookie_starts_a_new_session(pangea_client, cookie):
     assert pangea_client.session(cookie).seen == ""
+
+
+def test_update_keeps_the_digits_of_numbers(db, pangea_sandbox):
+    url = pangea_sandbox.address + "/profile/digits"
+    kept = r'"pi":3.14159265358979323846,"id":12345678901234567890123,"text":"\"3.141592653589793"'
+    httpx.put(url, content="{" + kept + ',"n":1.50}', trust_env=False)
+    db.update("digits", lambda value: value | {"n": 2.5, "old": [value["n"]] * 2})
+    assert kept + ',"n":2.5,"old":[1.5,1.5]' in httpx.get(url, trust_env=False).text
+
+    for stored in "[0.10000000000000000001,0.10000000000000000002]", "[1,0.10000000000000000001]":
+        httpx.put(url, content=stored, trust_env=False)
+        with pytest.raises(ValueError, match="several numbers"):
+            db.update("digits", lambda value: [0.1, value[1]])
+        assert stored in httpx.get(url, trust_env=False).text
 
 
 def test_keys_and_values_come_back_exactly(db):

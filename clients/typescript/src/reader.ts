@@ -10,7 +10,7 @@ import { type Body, counterOf, itemOf, pathOf, stockOf, withQuery } from "./wire
 type GetOptions<T> = CallOptions & { cached?: Item<T> };
 type ConflictQuery = CallOptions & { class?: RecordClass; key?: string; prefix?: string; before?: string };
 
-function ignoreAbsent(error: unknown): undefined {
+export function ignoreAbsent(error: unknown): undefined {
   if (!isProblem(error, "absent")) throw error;
 }
 

@@ -2,10 +2,11 @@ import type { Batch } from "./batch.js";
 import { commitAll, commitEach } from "./commit.js";
 import { isProblem, UnavailableError } from "./errors.js";
 import type { Reply } from "./exchange.js";
+import { restoreDigits } from "./numbers.js";
 import type { CommitOptions, Expiry, WriteOptions } from "./options.js";
-import { Reader } from "./reader.js";
+import { ignoreAbsent, Reader } from "./reader.js";
 import type { DeletableClass, Edit, Result, Stock, Text } from "./records.js";
-import { deadlineOf, sendWrite } from "./send.js";
+import { deadlineOf, send, sendWrite } from "./send.js";
 import { MAX_EDIT_BYTES, PART_LENGTH, spliceInParts } from "./text.js";
 import {
   counterChange,
@@ -66,11 +67,17 @@ export class Session extends Reader {
       if (timeout === 0) throw new UnavailableError("The update has timed out, and has written nothing.");
       return { ...options, timeout };
     };
+    const read = { method: "GET", path: pathOf("profile", key), keys: [key] };
     for (let round = 0; ; round++) {
-      const current = await this.get<T>("profile", key, remaining());
-      const value = await change(current?.value);
+      const current = await send(this.context, read, remaining()).catch(ignoreAbsent);
+      const value = await change(current?.body.value as T | undefined);
+      const text = restoreDigits(current?.text ?? "", encodeValue(value));
       try {
-        await this.putProfile(key, value, { ...remaining(), ifMatch: current?.etag, ifAbsent: !current });
+        await this.#write("PUT profile", key, text, {
+          ...remaining(),
+          ifMatch: current?.body.etag,
+          ifAbsent: !current,
+        });
         return value;
       } catch (error) {
         if (!isProblem(error, "changed", "exists", "gone")) throw error;

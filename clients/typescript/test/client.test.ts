@@ -11,6 +11,25 @@ const s = client.session();
 describe("a session", () => {
   after(sandbox.stop);
 
+  test("keeps the digits of numbers that an update does not change", async () => {
+    const url = `${sandbox.address}/profile/digits`;
+    const store = async (body: string) => (await fetch(url, { method: "PUT", body })).text();
+    const stored = async () => /"value":(\{.*?\}|\[.*?\])/.exec(await (await fetch(url)).text())?.[1];
+    const kept = String.raw`"id":-1234567890123456789,"pi":3.14159265358979323846,"text":"\"3.141592653589793"`;
+    await store(`{${kept},"n":1.50,"m":15e-1}`);
+    await s.update<object>("digits", (value) => ({ ...value, n: 2 }));
+    assert.equal(await stored(), `{${kept},"n":2,"m":1.5}`);
+
+    for (const ambiguous of ["[9007199254740992,9007199254740993]", "[1,9007199254740993]"]) {
+      await store(ambiguous);
+      await assert.rejects(
+        s.update<number[]>("digits", (value = []) => [2 ** 53, ...value.slice(1)]),
+        RangeError,
+      );
+      assert.equal(await stored(), ambiguous);
+    }
+  });
+
   test("keeps 64-bit counters exact in every kind of response", async () => {
     const big = 2n ** 59n + 1n;
     assert.equal(await s.add("likes:a", big), big);

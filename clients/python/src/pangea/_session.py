@@ -12,6 +12,7 @@ from typing_extensions import Unpack
 
 from . import _wire
 from ._batch import Batch, send_atomic, send_lines
+from ._numbers import restore_digits
 from ._queries import QuerySession
 from ._types import Ack, Expiry, Json, Kind, Record, TagQuery, WriteOptions
 from ._wire import Request, encode, path_of, query_string, write_request
@@ -31,8 +32,20 @@ class AsyncSession(QuerySession):
             request.headers["If-None-Match"] = '"' + _wire.check_header("etag", etag).strip('"') + '"'
         return (await self._scope.call(request)).record(key)
 
+    async def _read_profile(self, key: str) -> tuple[Record | None, bytes]:
+        """Return a profile and the text of its response."""
+        with suppress(NotFoundError):
+            reply = await self._scope.call(Request("GET", path_of("profile", key), keys=[key]))
+            return reply.record(key), reply.response.content
+        return None, b""
+
     async def _write(self, method: str, kind: Kind, key: str, verb: str, body: Any, options: WriteOptions) -> Record:
         content = b"" if method == "DELETE" or verb == "/expire" else encode(body)
+        return await self._send(method, kind, key, verb, content, options)
+
+    async def _send(
+        self, method: str, kind: Kind, key: str, verb: str, content: bytes, options: WriteOptions
+    ) -> Record:
         request = write_request(method, path_of(kind, key) + verb, content, options, self._scope.world.ack)
         request.keys = [] if kind == "handle" else [key]
         if kind == "tags":
@@ -63,7 +76,7 @@ class AsyncSession(QuerySession):
         deadline, backoff = self._scope.deadline(), 0.004
         while True:
             began = time.monotonic()
-            current = await self.with_timeout(deadline - began).get("profile", key)
+            current, text = await self.with_timeout(deadline - began)._read_profile(key)
             value = change(current.value if current else None)
             if inspect.isawaitable(value):
                 value = await value
@@ -71,8 +84,10 @@ class AsyncSession(QuerySession):
                 raise TypeError("The function given to update returned None. It must return the new value.")
             options: WriteOptions = {"if_match": current.etag} if current else {"if_absent": True}
             options.update({"expires": expires, "ack": ack})
+            content = restore_digits(text, encode(value))
+            remaining = self.with_timeout(deadline - time.monotonic())
             try:
-                return await self.with_timeout(deadline - time.monotonic()).put_profile(key, value, **options)
+                return await remaining._send("PUT", "profile", key, "", content, options)
             except ConditionError:
                 backoff, now = min(backoff * 2, 0.128), time.monotonic()
                 if now + backoff + (now - began) > deadline:
