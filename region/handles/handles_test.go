@@ -22,6 +22,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 	"github.com/pangea-db/pangea/tests/kit/leaktest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
@@ -228,13 +229,8 @@ func threeRegions(t *testing.T, link, broken string) (us, eu *site) {
 	return sites["us"], sites["eu"]
 }
 
-// closed is an address that refuses connections.
-func closed(t *testing.T) string {
-	t.Helper()
-	l := listen(t)
-	_ = l.Close()
-	return l.Addr().String()
-}
+// closed returns an address that refuses connections. It is reserved, so that no later listener gets its port.
+func closed(t *testing.T) string { return porttest.Address(t) }
 
 // The link from eu to us is down. ap passes requests on, and the responses are those of the owner.
 func TestForward_ByAThirdRegion(t *testing.T) {
