@@ -125,7 +125,7 @@ tasks:
     cmds: ['./test slow speed {{.CLI_ARGS}}']
 
   bench:targets:
-    desc: Run the tests that have a target of speed, and fail if one is missed; an hour, on an idle machine
+    desc: Run the tests that have a target of speed, and fail if one is missed; needs an idle machine
     cmds: ['./test slow targets {{.CLI_ARGS}}']
 
   # --- experiments on a fresh stack; each leaves a record in docs/results

@@ -147,13 +147,13 @@ func TestApplier_ReadsFromTheLogWhatTheStreamKeepsBack(t *testing.T) {
 	}
 }
 
-// awaitWithin waits until all of us's log is stored, and fails if that takes longer.
+// awaitWithin waits until all of us's log is stored, which should take at most d.
 func (w *world) awaitWithin(t *testing.T, d time.Duration) {
 	t.Helper()
 	start := time.Now()
 	w.awaitAll(t)
 	if took := time.Since(start); took > d {
-		t.Errorf("it took %s until entry %d was there", took, w.us.head())
+		tier.MissedTarget(t, "entry %d arrived after %s, want at most %s", w.us.head(), took, d)
 	}
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
@@ -224,12 +224,7 @@ func TestClient_LeavesASilentPlace(t *testing.T) {
 
 // Reads go anywhere, and a place that was away is asked first again once it is back.
 func TestClient_ReadsFromARespondingRegion(t *testing.T) {
-	nobody, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := nobody.Addr().String()
-	nobody.Close()
+	address := porttest.Address(t)
 	first, second := serve(t, broken, lost, ok), serve(t, ok)
 	s := session(t, "http://"+address, first.URL, second.URL)
 	for range 3 {

@@ -20,6 +20,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/leaktest"
 	"github.com/pangea-db/pangea/tests/kit/openapitest"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
@@ -99,7 +100,12 @@ func newStage(t *testing.T, adjust ...func(*Config)) *stage {
 	}}
 	for _, name := range []string{"ap", "eu", "us"} {
 		a := &actor{name: name, ready: true, handler: func(http.ResponseWriter, *http.Request) {}}
-		a.server = httptest.NewServer(a)
+		listener, err := net.Listen("tcp", porttest.Address(t)) // The address stays reserved if the test closes the server.
+		if err != nil {
+			t.Fatal(err)
+		}
+		a.server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: a}}
+		a.server.Start()
 		t.Cleanup(a.server.Close)
 		s.region[name] = a
 		top.Regions = append(top.Regions, topology.Region{Name: name, HTTP: a.server.Listener.Addr().String()})

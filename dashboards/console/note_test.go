@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/dashboards/console"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // noted is a console on an address, and a region us that says what it was asked. Nobody serves eu.
@@ -25,9 +26,7 @@ func noted(t *testing.T, address string) (c *console.Console, asked *[]string) {
 	t.Cleanup(us.Close)
 	top := aWorld()
 	top.Regions[0].HTTP = us.Listener.Addr().String()
-	gone := httptest.NewServer(nil)
-	top.Regions[1].HTTP = gone.Listener.Addr().String()
-	gone.Close()
+	top.Regions[1].HTTP = porttest.Address(t)
 	c, err := console.New(console.Config{ListenAddr: &net.TCPAddr{IP: net.ParseIP(address)}}, top)
 	if err != nil {
 		t.Fatal(err)

@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestMain(m *testing.M) {
@@ -180,12 +182,7 @@ func TestClient_TimesOut(t *testing.T) {
 }
 
 func TestClient_RefusedConnectionIsNotSent(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close()
-	c, err := New("http://"+l.Addr().String(), time.Second)
+	c, err := New("http://"+porttest.Address(t), time.Second)
 	if err != nil {
 		t.Fatal(err)
 	}

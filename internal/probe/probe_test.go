@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/internal/probe"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 func TestReady(t *testing.T) {
@@ -40,9 +41,7 @@ func TestReady(t *testing.T) {
 }
 
 func TestReady_NobodyThere(t *testing.T) {
-	server := httptest.NewServer(http.NotFoundHandler())
-	address := server.Listener.Addr().String()
-	server.Close()
+	address := porttest.Address(t)
 	if err := probe.Ready(t.Context(), address); err == nil || !strings.Contains(err.Error(), "refused") {
 		t.Errorf("got %v, want that the connection was refused", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"math"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
@@ -133,12 +133,7 @@ func TestLoad_KeysFollowZipf(t *testing.T) {
 }
 
 func TestLoad_NobodyThere(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := l.Addr().String()
-	l.Close()
+	address := porttest.Address(t)
 	if _, err := complete(load.Load{}).Send(t.Context(), at(address)...); err == nil || !strings.Contains(err.Error(), "wrk on us") {
 		t.Errorf("got %v, want an error that names us", err)
 	}
