@@ -153,7 +153,7 @@ func (k *monitor) snapshotPeerProgressIfSaveDue() bool {
 func (k *monitor) currentPeerRows() (peers []store.Peer) {
 	for _, p := range k.node.tracker.View().Peers() {
 		peers = append(peers, store.Peer{
-			Region: p.Region, HoldsLogRetention: p.Registered, LastReportAt: p.LastReportAt, LogHead: p.Head, StoredUpTo: p.Stored, AppliedUpTo: p.Applied,
+			Region: p.Region, HoldsLogRetention: p.Registered, LastReportAt: p.LastReportAt, Format: p.Format, LogHead: p.Head, StoredUpTo: p.Stored, AppliedUpTo: p.Applied,
 		})
 	}
 	return peers
@@ -161,7 +161,7 @@ func (k *monitor) currentPeerRows() (peers []store.Peer) {
 
 // samePeerProgress reports whether a peer has reported nothing new since it was saved.
 func samePeerProgress(now, saved store.Peer) bool {
-	return now.Region == saved.Region && now.HoldsLogRetention == saved.HoldsLogRetention && now.LogHead == saved.LogHead &&
+	return now.Region == saved.Region && now.HoldsLogRetention == saved.HoldsLogRetention && now.Format == saved.Format && now.LogHead == saved.LogHead &&
 		maps.Equal(now.StoredUpTo, saved.StoredUpTo) && maps.Equal(now.AppliedUpTo, saved.AppliedUpTo)
 }
 

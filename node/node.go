@@ -144,7 +144,7 @@ func (n *Node) waitDatabaseOpen(ctx context.Context) bool {
 	for !n.peersLoaded {
 		peers, err := n.store.RegisterAndListPeers(ctx, n.topology.Load().Peers(n.cfg.Region))
 		for _, p := range peers {
-			n.tracker.RestorePeer(p.Region, p.HoldsLogRetention, p.LastReportAt, p.StoredUpTo, p.AppliedUpTo)
+			n.tracker.RestorePeer(p.Region, p.HoldsLogRetention, p.LastReportAt, p.Format, p.StoredUpTo, p.AppliedUpTo)
 		}
 		if err == nil {
 			n.peersLoaded = true

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
 )
@@ -65,7 +66,7 @@ func (t *Tracker) removePeer(name string) {
 
 // RestorePeer loads a peer's saved state from the database into the tracker. If the peer is no longer in topology.yaml,
 // only its highest epoch is kept.
-func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, stored, applied crdt.Vector) {
+func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, reads format.Version, stored, applied crdt.Vector) {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	p := t.peer(name)
@@ -77,20 +78,23 @@ func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, 
 	p.stored = vectorMax(p.stored, lastEpochAsVector(name, stored))
 	p.epochBeforeRestart = max(p.epochBeforeRestart, lastEpoch(name, stored))
 	if p.lastSeen.IsZero() { // Use the saved progress only if the peer has not reported yet, because a report is newer.
-		p.lastReported = reported
+		if p.lastReported = reported; !t.savedPeerListOutdated {
+			p.format = reads
+		}
 		p.stored, p.applied = vectorMax(p.stored, stored), vectorMax(p.applied, applied)
 	}
 	t.wakeWaiters()
 }
 
 // RegisterAllPeers makes the region retain log entries for every peer, even for those that the database lists as
-// de-registered. It is called after a rollback, because the restored list may be outdated (I10).
+// de-registered. It is called after a rollback, because the restored list may be outdated (I10). For that reason
+// it also discards the peers' saved formats.
 func (t *Tracker) RegisterAllPeers() {
 	t.lockForUpdate()
 	defer t.mu.Unlock()
 	t.savedPeerListOutdated = true
 	for _, p := range t.peers {
-		p.registeredForRetention = true
+		p.registeredForRetention, p.format = true, p.lastReport.Format
 	}
 	t.wakeWaiters()
 }

@@ -17,7 +17,7 @@ var sa = crdt.Origin{Region: "sa", Epoch: 1}
 func TestExists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.RestorePeer("sa", true, time.Now(), nil, nil) // in topology.yaml once
+		tracker.RestorePeer("sa", true, time.Now(), 0, nil, nil) // in topology.yaml once
 		want := func(name string, exists bool) {
 			t.Helper()
 			if tracker.View().RegionExists(name) != exists {

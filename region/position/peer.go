@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -35,6 +36,8 @@ type peer struct {
 	// of this region.
 	lastReported time.Time
 	lastReport   region.Report
+	// format is the newest format that the peer reads according to its last report, or 0. It is saved like lastReported.
+	format format.Version
 	// lastReportCreatedAfter is the earliest local time at which the peer can have created its last status report.
 	lastReportCreatedAfter time.Time
 	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
@@ -49,7 +52,7 @@ type peer struct {
 // recordReport records the positions and the vote in the peer's report r.
 func (p *peer) recordReport(r region.Report) {
 	now := time.Now()
-	p.lastSeen, p.lastReported, p.lastReport = now, now, r
+	p.lastSeen, p.lastReported, p.lastReport, p.format = now, now, r, r.Format
 	p.stored, p.applied = vectorMax(p.stored, r.Stored), vectorMax(p.applied, r.Applied)
 	p.headHistory.add(r.Origin, r.Head.Seq, r.SentAt)
 	if r.Vote != nil && r.Vote.Promised.Compare(p.highestPromisedBallot) > 0 {
@@ -105,6 +108,7 @@ type PeerState struct {
 	HasReported  bool          // whether the peer has reported since this process started
 	SinceReport  time.Duration // the time since the peer's last report
 	LastReportAt time.Time
+	Format       format.Version
 	Head         region.Position
 	Stored       crdt.Vector
 	Applied      crdt.Vector
@@ -116,7 +120,7 @@ func (v View) Peers() []PeerState {
 	for _, p := range v.peers {
 		states = append(states, PeerState{
 			Region: p.name, Registered: p.registeredForRetention, Reachable: v.reachable(p), Ready: p.lastReport.Ready,
-			HasReported: !p.lastSeen.IsZero(), SinceReport: v.sinceReport(p), LastReportAt: p.lastReported,
+			HasReported: !p.lastSeen.IsZero(), SinceReport: v.sinceReport(p), LastReportAt: p.lastReported, Format: p.format,
 			Head:   region.Position{Origin: p.lastReport.Origin, Seq: p.lastReport.Head.Seq},
 			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
 		})

@@ -96,12 +96,12 @@ func TestWaitStored(t *testing.T) {
 // An older copy of the database says nothing of who is registered now.
 func TestDistrust(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
-	tracker.RestorePeer("eu", false, time.Now(), nil, nil)
+	tracker.RestorePeer("eu", false, time.Now(), 0, nil, nil)
 	if n := tracker.View().NumRegisteredPeers(); n != 1 {
 		t.Errorf("%d peers are registered, want 1", n)
 	}
 	tracker.RegisterAllPeers()
-	tracker.RestorePeer("ap", false, time.Now(), nil, nil)
+	tracker.RestorePeer("ap", false, time.Now(), 0, nil, nil)
 	if n := tracker.View().NumRegisteredPeers(); n != 2 {
 		t.Errorf("%d peers are registered, want 2", n)
 	}
@@ -112,8 +112,8 @@ func TestRemember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, earlier := track("us", 0, "eu"), time.Now().Add(-time.Hour)
 		tracker.RecordCommit(has(us, 9, nil))
-		tracker.RestorePeer("eu", true, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		tracker.RestorePeer("xx", true, earlier, nil, nil)
+		tracker.RestorePeer("eu", true, earlier, 0, crdt.Vector{us: 7}, crdt.Vector{us: 6})
+		tracker.RestorePeer("xx", true, earlier, 0, nil, nil)
 		wantFetched(t, tracker, 7)
 		wantVector(t, "kept is", tracker.View().AppliedByAll(), crdt.Vector{us: 6})
 		wantVector(t, "stable is", tracker.View().StableVector(), nil) // it says nothing of eu's own log
@@ -121,7 +121,7 @@ func TestRemember(t *testing.T) {
 			t.Errorf("%+v", p)
 		}
 		tracker.ObserveReport(report(eu, 0, crdt.Vector{us: 8}))
-		tracker.RestorePeer("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
+		tracker.RestorePeer("eu", false, earlier, 0, crdt.Vector{us: 7}, crdt.Vector{us: 6})
 		if p := tracker.View().Peers()[0]; !p.HasReported || p.Registered || !p.LastReportAt.Equal(time.Now()) || p.Stored[us] != 8 {
 			t.Errorf("%+v", p)
 		}

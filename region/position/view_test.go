@@ -23,10 +23,10 @@ func TestView_IsImmutable(t *testing.T) {
 		earlier := map[string]position.View{}
 		for i, change := range []func(){
 			func() { tracker.RecordCommit(has(us, 1, crdt.Vector{})) },
-			func() { tracker.RestorePeer("ap", true, time.Now(), crdt.Vector{ap: 2}, crdt.Vector{ap: 2}) },
+			func() { tracker.RestorePeer("ap", true, time.Now(), 0, crdt.Vector{ap: 2}, crdt.Vector{ap: 2}) },
 			func() { tracker.ObserveReport(report(eu, 5, crdt.Vector{us: 1})) },
 			func() { tracker.ObserveReport(report(ap, 3, crdt.Vector{us: 1, eu: 5})) },
-			func() { tracker.RestorePeer("sa", true, time.Now(), nil, nil) },
+			func() { tracker.RestorePeer("sa", true, time.Now(), 0, nil, nil) },
 			func() { time.Sleep(3 * time.Second) },
 			func() { tracker.RecordWriterHeartbeat() },
 			func() { tracker.RecordCommit(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },

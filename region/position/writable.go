@@ -59,10 +59,16 @@ func (v View) AllPeersSupportFormat(version format.Version) bool {
 	inUse := v.local != nil && v.local.NewestAppliedFormat >= version
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		if p.lastSeen.IsZero() {
-			return p.registeredForRetention && !inUse
+			return p.mayLackFormat(version) && !inUse
 		}
 		return p.lastReport.Format < version
 	})
+}
+
+// mayLackFormat reports whether a registered peer is not known to read version. A report from before this process
+// started counts, unless the database has been rolled back.
+func (p *peer) mayLackFormat(version format.Version) bool {
+	return p.registeredForRetention && p.format < version
 }
 
 // WhyFormatUnavailable returns why the region must not write the given encoding version yet, or "" if it may. version
@@ -74,7 +80,7 @@ func (v View) WhyFormatUnavailable(version format.Version, featureName string) s
 	case v.local != nil && v.local.NewestAppliedFormat >= version:
 		return ""
 	}
-	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.registeredForRetention && p.lastSeen.IsZero() })); len(unreported) > 0 {
+	if unreported := peerNames(v.peersWhere(func(p *peer) bool { return p.mayLackFormat(version) })); len(unreported) > 0 {
 		return fmt.Sprintf("the first %s wait for %s, which may run an older build", featureName, strings.Join(unreported, " and "))
 	}
 	return ""

@@ -7,18 +7,28 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
 // Peer is the stored replication state of another region.
 type Peer struct {
 	Region            string
-	HoldsLogRetention bool      // whether log entries are retained until the peer has applied them (I4)
-	LastReportAt      time.Time // time of the peer's last status report, or of its registration if it has sent none
+	HoldsLogRetention bool           // whether log entries are retained until the peer has applied them (I4)
+	LastReportAt      time.Time      // time of the peer's last status report, or of its registration if it has sent none
+	Format            format.Version // the newest format that the peer read at that time; 0 if unknown
 	LogHead           region.Position
 	StoredUpTo        crdt.Vector
 	AppliedUpTo       crdt.Vector
 }
+
+// addPeerFormatColumns adds the columns for Peer.Format without raising the schema version. Older builds update
+// "reported" but not "format_reported", so the format is current only if the two are equal.
+const addPeerFormatColumns = `do $$ begin
+	if not exists (select from pg_attribute where attrelid = 'peer'::regclass and attname = 'format') then
+		alter table peer add column format smallint, add column format_reported timestamptz;
+	end if;
+end $$`
 
 // RegisterAndListPeers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
 // were not named.
@@ -26,10 +36,10 @@ func (s *Store) RegisterAndListPeers(ctx context.Context, names []string) ([]Pee
 	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
 		return nil, wrapUnavailable("register peers", err)
 	}
-	rows, _ := s.pool.Query(ctx, "select region, registered, reported, stored, applied from peer")
+	rows, _ := s.pool.Query(ctx, "select region, registered, reported, case when format_reported = reported then format else 0 end, stored, applied from peer")
 	peers, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (p Peer, err error) {
 		var stored, applied string
-		if err = row.Scan(&p.Region, &p.HoldsLogRetention, &p.LastReportAt, &stored, &applied); err == nil {
+		if err = row.Scan(&p.Region, &p.HoldsLogRetention, &p.LastReportAt, &p.Format, &stored, &applied); err == nil {
 			p.StoredUpTo, err = crdt.ParseVector(stored)
 		}
 		if err == nil {
@@ -50,9 +60,9 @@ func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 		if p.LogHead.Origin != (crdt.Origin{}) {
 			head = crdt.Vector{p.LogHead.Origin: p.LogHead.Seq}.String()
 		}
-		batch.Queue(`insert into peer (region, registered, reported, head, stored, applied) values ($1, $2, $3, $4, $5, $6) on conflict (region) do update
-			set registered = $2, reported = $3, head = coalesce(nullif($4, ''), peer.head), stored = $5, applied = $6`,
-			p.Region, p.HoldsLogRetention, p.LastReportAt, head, p.StoredUpTo.String(), p.AppliedUpTo.String())
+		batch.Queue(`insert into peer (region, registered, reported, head, stored, applied, format, format_reported) values ($1, $2, $3, $4, $5, $6, $7, $3) on conflict (region) do update
+			set registered = $2, reported = $3, head = coalesce(nullif($4, ''), peer.head), stored = $5, applied = $6, format = $7, format_reported = $3`,
+			p.Region, p.HoldsLogRetention, p.LastReportAt, head, p.StoredUpTo.String(), p.AppliedUpTo.String(), int16(p.Format))
 	}
 	return wrapUnavailable("save peers", s.pool.SendBatch(ctx, batch).Close())
 }

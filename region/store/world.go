@@ -22,7 +22,7 @@ insert into world (digest, regions) select 'none', '{}' where not exists (select
 // recognizes a new database by an empty table log_head, so it must run before loadLogHead fills that table.
 func (w *Session) createTablesAndLoadMembership(ctx context.Context) error {
 	create := w.store.classes.joinSQLFragments(";", func(l *tableLayout) string { return l.createSQL })
-	if _, err := w.conn.Exec(ctx, createMembershipTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createSoftDeleteIndexSQL+";"+createErasureTable+";"+createClaimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := w.conn.Exec(ctx, createMembershipTable+";"+createVoteTable+";"+create+";"+createPinTables+";"+createLifecycleTable+";"+createSoftDeleteIndexSQL+";"+createErasureTable+";"+createClaimantIndex+";"+addPeerFormatColumns, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return wrapUnavailable("create the tables that no version of the schema has", err)
 	}
 	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.membership.Digest, &w.membership.Regions)

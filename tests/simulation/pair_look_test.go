@@ -62,7 +62,7 @@ func (w *pair) lookAside(p *party) {
 		if peer.Region == "ap" {
 			peer.LastReportAt = w.now // or whenever it was first expected
 		}
-		w.logf("peer %s %t %d %+v %s %s", peer.Region, peer.HoldsLogRetention, peer.LastReportAt.Unix(), peer.LogHead, peer.StoredUpTo, peer.AppliedUpTo)
+		w.logf("peer %s %t %d %d %+v %s %s", peer.Region, peer.HoldsLogRetention, peer.LastReportAt.Unix(), peer.Format, peer.LogHead, peer.StoredUpTo, peer.AppliedUpTo)
 	}
 	vote, revision, errVote := p.store.LoadVote(context.Background())
 	w.logf("%v, vote %d %+v %+v, %v", failure(err), revision, vote.Promised, vote.Assignment, failure(errVote))

@@ -249,7 +249,7 @@ func (w *pair) keep(p, other *party) {
 	w.logf("stable: %v", failure(p.session.SetUnsyncedLogsStableUpTo(ctx, p.applied())))
 	w.logf("synced: %v", failure(p.session.SetSyncedWithPeers(ctx, w.chance.IntN(2) == 0)))
 	w.logf("world: %v", failure(p.session.SetMembership(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
-	peers := []store.Peer{{Region: w.name(), HoldsLogRetention: w.chance.IntN(2) == 0, LastReportAt: w.now, StoredUpTo: other.applied(), AppliedUpTo: other.applied()}}
+	peers := []store.Peer{{Region: w.name(), HoldsLogRetention: w.chance.IntN(2) == 0, LastReportAt: w.now, Format: other.session.Head().MaxAppliedFormat, StoredUpTo: other.applied(), AppliedUpTo: other.applied()}}
 	if w.chance.IntN(2) == 0 {
 		peers[0].LogHead = region.Position{Origin: other.session.Head().Origin, Seq: 1}
 	}
