@@ -38,7 +38,9 @@ const stay = 20 * time.Second
 // back, and forth again. All responses to clients remain valid, and then the regions agree.
 // Features that the release lacks wait for the last region. Then the world changes to TLS.
 func TestUpgrade_FromARelease(t *testing.T) {
-	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}, {commit: "528b526a", texts: true, deletions: true}} {
+	for _, from := range []release{
+		{commit: "be7cf63"}, {commit: "210faf3", texts: true}, {commit: "528b526a", texts: true, deletions: true}, {commit: "ec1c4954", texts: true, deletions: true},
+	} {
 		t.Run(from.commit, func(t *testing.T) { upgrade(t, from) })
 	}
 }
