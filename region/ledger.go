@@ -23,6 +23,13 @@ type LedgerRow struct {
 	Lost       int64  `json:"lost"`       // events on unreplicated (pinned) keys that were lost with the region's database
 }
 
+// These are the reasons of a Conflict that holds a whole record, which a peer has expired. The ledger does not count such
+// conflicts.
+const (
+	ReasonExpired          = "expired"
+	ReasonExpiredTruncated = "expired-truncated" // Some tags or fields are missing, because the record was too large.
+)
+
 // Conflict records a write that lost to a concurrent write, together with the winner.
 type Conflict struct {
 	ID     ConflictID   `json:"id"`
@@ -30,7 +37,7 @@ type Conflict struct {
 	Class  string       `json:"class"`
 	Key    string       `json:"key"`
 	Field  string       `json:"field,omitempty"` // the prefs field; empty if the write lost to a deletion
-	Reason string       `json:"reason"`          // why the write lost, such as "concurrent"; see crdt.Verdict
+	Reason string       `json:"reason"`          // why the write lost, such as "concurrent"; see crdt.Verdict and ReasonExpired
 	Loser  ConflictSide `json:"lost"`
 	Winner ConflictSide `json:"won"`
 }

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -135,7 +136,7 @@ func (j *checker) checkFinalState() {
 		if p == nil || wrong[at] {
 			continue
 		}
-		if f := j.writeIndex.checkResponse(at, &a.body, last); f != nil {
+		if f := cmp.Or(j.writeIndex.checkResponse(at, &a.body, last), j.checkVisibleOrListed(at, &a.body, last)); f != nil {
 			wrong[at] = true
 			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.finalState.describeRecord(a.Class, a.Key)), f.relatedOps...)
 		}

@@ -63,14 +63,15 @@ func (m *deletableRecord) possiblyExpiredWrites(s observation) (writes []*operat
 
 // expiryReplacedInTime reports whether setter's expiry was certainly replaced before it could take effect. Garbage
 // collection waits for a replacement to replicate, but client writes do not. So every write after the old expiry time
-// must have seen the replacement.
+// must have seen the replacement, unless it only removes.
 func (m *deletableRecord) expiryReplacedInTime(setter *operation, s observation) bool {
 	replacing := m.expiryReplacements(setter)
 	if inUnsyncedEpoch(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayRunAfterExpiry(x, setter) }) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
-		return w != setter && !w.IfMatch && w.StartNanos < s.writesSentBefore && m.mayRunAfterExpiry(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
+		mayDelete := !w.IfMatch && (w.producesEvent() || m.mayRunAfterExpiry(w, w))
+		return w != setter && mayDelete && w.StartNanos < s.writesSentBefore && m.mayRunAfterExpiry(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
 	})
 }
 

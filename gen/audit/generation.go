@@ -62,9 +62,9 @@ func (m *deletableRecord) writeFoundRecordExpired(w, setter *operation) bool {
 }
 
 // writeFollowsExpiry reports whether write w certainly belongs to the new record that began after setter's expiry. It
-// returns false if a client may have deleted the record between the two writes.
+// returns false if a client may have deleted the record between the two writes, or if w only removes.
 func (m *deletableRecord) writeFollowsExpiry(w, setter *operation) bool {
-	return m.foundRecordExpired(w, setter) && m.priorWritesAllSynced(w) &&
+	return w.producesEvent() && m.foundRecordExpired(w, setter) && m.priorWritesAllSynced(w) &&
 		!slices.ContainsFunc(m.deletionsAndTagRemovals, func(d *operation) bool { return !setter.hasObserved(d) && !d.happenedAfter(w) })
 }
 

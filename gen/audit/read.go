@@ -70,6 +70,9 @@ func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*FinalStat
 			return nil, fmt.Errorf("%s: %w", r.Name, err)
 		}
 		state.Regions, state.Epochs[r.Name] = append(state.Regions, r.Name), now.Epoch
+		if err := a.readConflicts(r, state); err != nil {
+			return nil, err
+		}
 		if state.Ledgers[r.Name], err = history.ReadLedger(r); err != nil {
 			return nil, err
 		}

@@ -54,6 +54,7 @@ type FinalState struct {
 	// history.
 	MaxClockSkew time.Duration
 
+	listedAsLost  map[valueID]bool
 	readsByRecord map[valueID][]*FinalRead
 }
 

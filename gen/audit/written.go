@@ -81,6 +81,7 @@ type checkerInput struct {
 // build constructs the history and the final state of the test case.
 func (t testCase) build() (*checkerInput, error) {
 	sc := &checkerInput{state: FinalState{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.LedgersByRegion{}}}
+	sc.state.Epochs = map[string]uint32{"us": 1, "eu": 1, "ap": 1}
 	sc.state.ReadStart, sc.state.ReadEnd = time.Time{}.Add(exampleEndTime), time.Time{}.Add(exampleEndTime)
 	for i, l := range t.lines {
 		response := l.alternativeResponses[0].response
@@ -94,6 +95,8 @@ func (t testCase) build() (*checkerInput, error) {
 			do = sc.addFinalReads
 		case "books":
 			do = sc.setLedger
+		case "listed":
+			do = func(_ []string, class string) error { sc.state.AddLossToDeletion(class, "a"); return nil }
 		case "reserved":
 			do = func(_ []string, names string) error { sc.state.ReservedHandles = strings.Fields(names); return nil }
 		}

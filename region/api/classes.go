@@ -163,17 +163,3 @@ func (c *httpCall) notFoundProblem(ref region.Ref) error {
 	}
 	return nil
 }
-
-// reapplyLostWrite submits the losing write of a conflict as a new write. For a text record, the losing content is
-// appended to the current content.
-func (c *httpCall) reapplyLostWrite(lost region.Conflict) error {
-	switch region.ClassNamed(lost.Class) {
-	case region.Profile:
-		return c.replaceProfile(string(lost.Loser.Value))
-	case region.Prefs:
-		return c.changePrefs(fieldsOfLosingWrite(lost))
-	case region.Text:
-		return c.commitTextAppend(lost.Loser.Value)
-	}
-	return problemUnprocessable.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
-}

@@ -1768,7 +1768,7 @@ paths:
         - name: id
           in: path
           required: true
-          description: The id of a lost write of a profile, of prefs or one of their fields, or of a text, which is appended.
+          description: The id of a conflict. A profile or fields are replaced, a text is appended, and a counter or tags are added.
           schema: {$ref: '#/components/schemas/ConflictID'}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1782,7 +1782,7 @@ paths:
         - $ref: '#/components/parameters/Expires'
       responses:
         '200':
-          description: The profile, the prefs or the text, as they are now.
+          description: The record as it is now.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
@@ -1793,9 +1793,11 @@ paths:
           content:
             application/json:
               schema:
-                oneOf:
+                anyOf:
                   - $ref: '#/components/schemas/Profile'
                   - $ref: '#/components/schemas/Text'
+                  - $ref: '#/components/schemas/Counter'
+                  - $ref: '#/components/schemas/Tags'
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
@@ -4040,7 +4042,8 @@ components:
       type: object
       description: |
         A lost write and the write that won. If a deletion won, `won.value` is null, and `lost.value` holds
-        all fields of the write for prefs, or the whole text for a text.
+        all fields of the write for prefs, or the whole text for a text. With the reason `expired`, it holds
+        the whole record, in any class; with `expired-truncated`, a part of its tags or fields.
       additionalProperties: false
       required: [id, at, class, key, reason, lost, won]
       properties:
@@ -4049,7 +4052,7 @@ components:
         class: {$ref: '#/components/schemas/Class'}
         key: {type: string}
         field: {type: string, description: The field of prefs. A write that lost to a deletion has none.}
-        reason: {type: string, enum: [concurrent, clock-skew]}
+        reason: {type: string, enum: [concurrent, clock-skew, expired, expired-truncated]}
         lost: {$ref: '#/components/schemas/ConflictSide'}
         won: {$ref: '#/components/schemas/ConflictSide'}
     ConflictSide:
@@ -4467,7 +4470,7 @@ components:
         class: {$ref: '#/components/schemas/Class'}
         key: {type: string}
         field: {type: string}
-        reason: {type: string, enum: [concurrent, clock-skew]}
+        reason: {type: string, enum: [concurrent, clock-skew, expired, expired-truncated]}
         lost: {$ref: '#/components/schemas/ConsoleSide'}
         won: {$ref: '#/components/schemas/ConsoleSide'}
         fields: {type: array, description: 'Up to 8 members that differ, if both values are objects.', items: {$ref: '#/components/schemas/ConsoleField'}}

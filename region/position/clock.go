@@ -59,14 +59,28 @@ func (v View) ClockOffset(name string) time.Duration {
 // ClockAheadOfMedian returns how far this region's clock is ahead of the median of all regions' clocks. With an even number of
 // clocks it uses the lower median. It returns 0 while no peer's clock is known.
 func (v View) ClockAheadOfMedian() time.Duration {
-	clocks := []time.Duration{0}
+	lower, _ := v.medianClockOffsets()
+	return -lower
+}
+
+// ClockUncertainty returns how far the upper median of the clocks is ahead of the lower one. It is 0 if the number of
+// known clocks is odd, or if the two agree within maxClockEstimateError.
+func (v View) ClockUncertainty() time.Duration {
+	if lower, upper := v.medianClockOffsets(); upper-lower > maxClockEstimateError {
+		return upper - lower
+	}
+	return 0
+}
+
+func (v View) medianClockOffsets() (lower, upper time.Duration) {
+	clocks := make([]time.Duration, 1, 8)
 	for _, p := range v.peers {
 		if !p.clock.estimatedAt.IsZero() {
 			clocks = append(clocks, v.clockOffset(p))
 		}
 	}
 	slices.Sort(clocks)
-	return -clocks[(len(clocks)-1)/2]
+	return clocks[(len(clocks)-1)/2], clocks[len(clocks)/2]
 }
 
 // maxClockEstimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.

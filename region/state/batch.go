@@ -66,7 +66,7 @@ func (p *Plan) newDryRun(w *region.Write) *Plan {
 	for class, lifecycles := range rows.Lifecycles {
 		copyRowChanges(lifecycles, p.Rows.Lifecycles[class], Lifecycle.Clone)
 	}
-	rows.AddExpiryReads(w, p.Now)
+	rows.AddExpiryReads(w)
 	p.addLoadedMembersToReadSet(rows)
 	rows.copyFrom(p.Rows)
 	trial := *p

@@ -151,8 +151,8 @@ func TestSetExpiry_InTwoRegionsCausesNoConflict(t *testing.T) {
 	w.expect("ok", expire)
 	w.do(w.regions[1], expire)
 	result := w.expect("ok", expire)[0]
-	if result.ETag != tag || result.Expires != region.ExpiryAt(w.now.Add(time.Hour)) || w.regions[0].conflicts != 0 {
-		t.Errorf("got %+v and %d conflicts, want the tag %s and none", result, w.regions[0].conflicts, tag)
+	if result.ETag != tag || result.Expires != region.ExpiryAt(w.now.Add(time.Hour)) || len(w.regions[0].conflicts) != 0 {
+		t.Errorf("got %+v and %d conflicts, want the tag %s and none", result, len(w.regions[0].conflicts), tag)
 	}
 	if events := w.logs[w.regions[1].origin][0].Events; len(events) != 1 || events[0].Kind != region.ExpirySet {
 		t.Errorf("the entry has %+v, want only an expiry", events)

@@ -49,6 +49,9 @@ func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
+	if d.Expired && d.removesConcurrentWrites() && d.lifecycle.winningTombstones(d.Class).Compare(crdt.Lifecycle{d.Deletion}) < 0 {
+		c.listIfLost(ref, d.Deletion)
+	}
 	deletionRulesOf(ev.RecordClass).applyDeletion(c, d)
 }
 
@@ -104,9 +107,9 @@ func (c *Tx) applyDeletionToRegister(d *deletionInProgress, field string, cell *
 }
 
 // recordDeletedWrite updates the ledger for a write that a deletion has removed. The write is a conflict if it was
-// concurrent with the deletion, or later than a non-zero expiredAt.
+// concurrent with the deletion, or later than a non-zero expiredAt. The removal of a field never conflicts with an expiry.
 func (c *Tx) recordDeletedWrite(class region.Class, m Member, write crdt.Register, by crdt.Lifecycle, expiredAt crdt.Stamp) {
-	if len(by) == 0 || by.Saw(write.Meta) && (expiredAt == 0 || write.Stamp <= expiredAt) {
+	if len(by) == 0 || write.Null && by[0].Expired || by.Saw(write.Meta) && (expiredAt == 0 || write.Stamp <= expiredAt) {
 		c.RecordRemoval(class, write)
 	} else {
 		c.recordLossToDeletion(class, m, write, by[0].Meta)

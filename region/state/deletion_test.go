@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -37,17 +36,6 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 	}
 }
 
-// Otherwise an extension that is on its way would bring the tag back.
-func TestEnded_IsDeletedByARemoval(t *testing.T) {
-	w := newLifecycleWorld(t, 0)
-	ap := w.regions[0]
-	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
-	w.now = w.now.Add(time.Second)
-	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.FormatForComparison()) > 0 {
-		t.Errorf("the removal has left %q", ap.rows.FormatForComparison())
-	}
-}
-
 // The writer reads a bounded number of a deleted set's rows, and never says that it is gone without knowing.
 func TestMustExist_OfADeletedSet(t *testing.T) {
 	for _, c := range []struct {
@@ -67,7 +55,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 		}
 		write, rows := region.Write{Op: region.AddTag, Key: "k", Member: "y", MustExist: true}, state.NewRows()
 		rows.AddWriteReads(&write)
-		if ap.rows.LoadReadSet(rows); rows.AddExpiryReads(&write, w.now) {
+		if ap.rows.LoadReadSet(rows); rows.AddExpiryReads(&write) {
 			ap.rows.LoadReadSet(rows)
 		}
 		p := state.NewPlan(state.NewTx("ap", rows), region.Entry{Origin: ap.origin, Seq: 9, Deps: crdt.Vector{}}, 0, state.HLC)

@@ -5,7 +5,7 @@
 //	rows.AddWriteReads(write)   declare the read set, which the store then loads
 //	tx := NewTx(self, rows)
 //	tx.ApplyEntry(entry)        apply a remote entry to the rows
-//	NewPlan(tx, …).Do(write)    turn a local write into events, and apply them
+//	NewPlan(tx, …).PlanWrite(w) turn a local write into events, and apply them
 //	                            the store commits tx.Rows and tx.Ledger atomically
 //
 //	Join(self, ours, theirs, …) merges a peer's snapshot, when the logs are no longer retained

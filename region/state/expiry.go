@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// This file implements the expiry (TTL) of records. Comments cite "expiry property" 1 to 4, which docs/guarantees.md
+// This file implements the expiry (TTL) of records. Comments cite "expiry property" 1 to 5, which docs/guarantees.md
 // defines and model_test.go checks.
 
 // nearExpiryWindow is the period before an expiry in which cancelling it may not reach all regions in time.
@@ -26,11 +26,15 @@ const delayedWriteWindow = 2 * time.Second
 // applyExpiry applies an event that sets or removes a record's expiry. It ignores an expiry that was set without
 // knowledge of the record's latest deletion, so that an old TTL cannot delete a recreated record (expiry property 1).
 func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	lifecycle := c.Rows.lifecycle(region.Ref{Class: ev.RecordClass, Key: ev.Key})
+	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
+	lifecycle := c.Rows.lifecycle(ref)
 	if !lifecycle.winningTombstones(ev.RecordClass).Admits(at, deps) {
 		return
 	}
 	winner, loss, lost := crdt.Put(lifecycle.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
+	if !outlasts(region.Expiry(winner.Value), c.now()) {
+		c.listIfLost(ref, crdt.Deletion{Meta: at, Deps: deps})
+	}
 	lifecycle.Expiry = winner
 	if lost {
 		lifecycle.keepLoserIfRevivable(expiryPseudoField, loss)
@@ -51,7 +55,7 @@ func (c *Tx) survivesLastExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector
 func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle := p.Rows.lifecycle(ref)
-	expired := lifecycle.Expires().Passed(p.Now)
+	expired := lifecycle.Expires().Passed(p.now())
 	if err := p.checkConditions(w, ref, expired); err != nil {
 		return result, err
 	}
@@ -63,7 +67,7 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 		}
 		return result, nil
 	case region.RemoveOrphanedExpiry:
-		if lifecycle.EmptiedBy.Seq > 0 && w.BaseVersion[lifecycle.EmptiedBy.Origin] >= lifecycle.EmptiedBy.Seq && !lifecycle.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
+		if lifecycle.EmptiedBy.Seq > 0 && w.BaseVersion[lifecycle.EmptiedBy.Origin] >= lifecycle.EmptiedBy.Seq && !lifecycle.Expires().Passed(p.now().Add(nearExpiryWindow)) {
 			p.removeExpiry(ref)
 			lifecycle.EmptiedBy = crdt.Meta{}
 		}
@@ -80,12 +84,12 @@ func (p *Plan) planRecordWrite(w *region.Write) (result region.Result, err error
 	default:
 		result, err = p.planUpdate(w, ref, expired)
 	}
-	if tag := p.etag(ref); tag != 0 && !lifecycle.Expires().Passed(p.Now) {
+	if tag := p.etag(ref); tag != 0 && !lifecycle.Expires().Passed(p.now()) {
 		result.ETag = tag
 	}
 	supportsEmptiedBy := max(p.Rows.Context.Format, p.Rows.NewestAppliedFormat) >= format.Generation // older builds would never clean up Lifecycle.EmptiedBy
 	if err == nil && result.Position.Seq > 0 && lifecycle.Expires() != "" && supportsEmptiedBy && !p.recordExists(ref, w) {
-		lifecycle.EmptiedBy = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
+		lifecycle.EmptiedBy = crdt.Meta{Stamp: crdt.StampAt(p.now()), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
 }
@@ -97,7 +101,10 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 		return p.dryRunOnEmptyRecord(w)
 	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.lifecycle(ref).Expires()
-	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresNoLaterThan(w, stored)
+	if p.onlyRemovesExpiredData(w, stored) {
+		return p.removeFromExpiredRecord(w)
+	}
+	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.now().Add(nearExpiryWindow)) && !p.expiresNoLaterThan(w, stored)
 	inherits := !expired && stored != "" && (near || w.Expires == "") && guaranteesRecordExists(w) && !p.recordExists(ref, nil)
 	if expired || inherits && near {
 		if p.setsExpiryInPast(w) {
@@ -119,20 +126,20 @@ func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region
 // expiresNoLaterThan reports whether w sets a future expiry that is not later than the stored one. The data of such a
 // write must expire together with the old record, so the write must not start a new record (expiry property 2).
 func (p *Plan) expiresNoLaterThan(w *region.Write, stored region.Expiry) bool {
-	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
+	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.now())
 }
 
 // setsExpiryInPast reports whether w sets an expiry that has already passed. Such a write must not create a record.
 // Its expiry would also delete data that other regions have since written under the same key.
 func (p *Plan) setsExpiryInPast(w *region.Write) bool {
-	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
+	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.now())
 }
 
 // isLateWriteToExpiredRecord reports whether w is a delayed write to a record that has just expired. Such a write carries
 // the same expiry time as that record. It must be discarded, or that expiry would delete a recreated record (expiry
 // property 1).
 func (p *Plan) isLateWriteToExpiredRecord(w *region.Write, ref region.Ref) bool {
-	if !p.setsExpiryInPast(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
+	if !p.setsExpiryInPast(w) || w.Expires.Passed(p.now().Add(-delayedWriteWindow)) {
 		return false
 	}
 	expiry, _ := w.Expires.Time()
@@ -163,13 +170,14 @@ func (p *Plan) recordExists(ref region.Ref, lastWrite *region.Write) bool {
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !lifecycle.IsFieldSoftDeleted(lifecycle.Expiry)
 }
 
-// withAbsoluteExpiry returns w, or a copy in which Expires is set from ExpiresAfter.
-func withAbsoluteExpiry(w *region.Write, now time.Time) *region.Write {
+// withAbsoluteExpiry returns w, or a copy in which Expires is set from ExpiresAfter. The duration counts from the
+// latest time that it may be, so that a slow clock shortens no TTL.
+func (b *TxContext) withAbsoluteExpiry(w *region.Write) *region.Write {
 	if w.ExpiresAfter == 0 {
 		return w
 	}
 	resolved := *w
-	resolved.Expires = region.ExpiryAt(now.Add(w.ExpiresAfter))
+	resolved.Expires = region.ExpiryAt(b.Now.Add(b.ClockUncertainty).Add(w.ExpiresAfter))
 	return &resolved
 }
 

@@ -3,6 +3,7 @@ package state
 import (
 	"fmt"
 	"iter"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
@@ -14,6 +15,7 @@ type JoinInput struct {
 	Vector crdt.Vector
 	Rows   iter.Seq2[Row, error]
 	Format format.Version // the newest format version that this state has applied; 0 if older than format.Deletion
+	Now    time.Time      // the time against which expiries are evaluated; only that of the local state is used
 }
 
 // Join merges a peer's snapshot (theirs) into the local state (ours). It passes the changes to write, in batches of
@@ -26,7 +28,7 @@ type JoinInput struct {
 //   - Stamp later writes above the snapshot's StampFloor, so that they win against tombstones that the peer has purged.
 //   - Reconcile the ledger's event counts with the rows (I9). Join counts only writes that lost to a concurrent write.
 func Join(localRegion string, ours, theirs JoinInput, batchSize int, write func(*Rows, *LedgerDelta) error) error {
-	j := &snapshotMerger{Tx: NewTx(localRegion, NewRows()), ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
+	j := &snapshotMerger{Tx: NewTx(localRegion, NewRows()), joinedAt: ours.Now, ourVersion: ours.Vector, theirVersion: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.NewestAppliedFormat, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
 		if err != nil {
@@ -53,6 +55,7 @@ func Join(localRegion string, ours, theirs JoinInput, batchSize int, write func(
 type snapshotMerger struct {
 	*Tx
 	ourVersion, theirVersion crdt.Vector
+	joinedAt                 time.Time
 	hasDeletions             bool // true if the local state or the peer's snapshot may have applied a deletion
 	hasErasures              bool // true if the local state or the peer's snapshot may have applied an erasure
 	pendingTextChars         int  // the number of characters in the changed texts of this batch
@@ -77,7 +80,9 @@ func (j *snapshotMerger) join(p *rowPair) error {
 	}
 	r.peerHasDataRows = r.peerHasDataRows || p.peerHasDataRows
 	if p.ours.LifecycleRowName == "" {
-		j.mergeLifecycles()
+		if j.mergeLifecycles(); r.lost != nil {
+			r.lost.addRow(&p.ours)
+		}
 		rules.join(j, &p.ours, &p.theirs)
 		return nil
 	}

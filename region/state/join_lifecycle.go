@@ -14,7 +14,8 @@ type recordBeingMerged struct {
 	ours, theirs     Lifecycle
 	joinedLifecycle  Lifecycle
 	lifecyclesMerged bool
-	peerHasDataRows  bool // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
+	lost             *lostRecord // set if the snapshot expires the record
+	peerHasDataRows  bool        // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
 }
 
 // winningTombstones returns the record's latest deletion after the two replicas have been merged.
@@ -53,6 +54,7 @@ func (j *snapshotMerger) mergeLifecycles() {
 	if lost {
 		r.joinedLifecycle.keepLoserIfRevivable(expiryPseudoField, loss)
 	}
+	r.lost = j.newLostRecord()
 }
 
 // tombstoneCollected reports whether a replica has applied latestDeletion and has since purged its tombstone.
@@ -82,11 +84,13 @@ func (j *snapshotMerger) survivingWrites(field string, ours, theirs crdt.Registe
 	return ours, theirs
 }
 
-// finishRecord adds the current record's lifecycle to the output if it has changed. It is called after the record's
-// last row.
+// finishRecord adds the current record's lifecycle to the output if it has changed, and lists the record if it is
+// lost. It is called after the record's last row.
 func (j *snapshotMerger) finishRecord() {
 	r := &j.currentRecord
-	j.mergeLifecycles()
+	if j.mergeLifecycles(); r.lost != nil {
+		r.lost.listIn(&j.Ledger)
+	}
 	for range ChangedLifecycleRows(&r.ours, &r.joinedLifecycle) {
 		j.Rows.AddLifecycleRead(r.Ref)
 		*j.Rows.Lifecycles[r.Class][r.Key] = RowChange[Lifecycle]{Old: r.ours, New: r.joinedLifecycle}

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"cmp"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
@@ -53,12 +55,16 @@ type LedgerKey struct {
 }
 
 // Conflict is a write of this region that lost to a concurrent write or, through clock skew, to a causally earlier
-// write.
+// write. It can also be a whole record that lost to an expiry, which has no verdict.
 type Conflict struct {
 	Class region.Class
 	Member
 	crdt.Loss
+	expiryReason string // set only for a whole record
 }
+
+// Reason returns the value of region.Conflict.Reason.
+func (c Conflict) Reason() string { return cmp.Or(c.expiryReason, c.Verdict.String()) }
 
 func (a *LedgerDelta) countsFor(o crdt.Origin, c region.Class) *EventCounts {
 	key := LedgerKey{o, c}

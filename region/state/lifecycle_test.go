@@ -67,7 +67,7 @@ type memRegion struct {
 	backup     *memRegion
 	format     format.Version // that it takes all regions to read
 	stable     crdt.Vector
-	conflicts  int
+	conflicts  []state.Conflict
 }
 
 type lifecycleWorld struct {
@@ -116,9 +116,9 @@ func (w *lifecycleWorld) fail(format string, args ...any) {
 }
 
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
-func (k *memRegion) newRows() *state.Rows {
+func (k *memRegion) newRows(now time.Time) *state.Rows {
 	rows := state.NewRows()
-	rows.Context = state.TxContext{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxPurgedRowsPerTx: 2}
+	rows.Context = state.TxContext{Now: now, Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxPurgedRowsPerTx: 2}
 	return rows
 }
 
@@ -127,7 +127,7 @@ func (k *memRegion) commit(rows *state.Rows, account *state.LedgerDelta) {
 		k.rows.Apply(c)
 	}
 	k.deletes = max(k.deletes, rows.NewestAppliedFormat)
-	k.conflicts += len(account.Conflicts)
+	k.conflicts = append(k.conflicts, account.Conflicts...)
 	for key, t := range account.EventCounts {
 		k.open[key] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
 	}
@@ -170,7 +170,7 @@ func (w *lifecycleWorld) do(k *memRegion, writes ...region.Write) { w.mergeAndDo
 // mergeAndDo applies entries and then writes in one transaction, which it commits if the writes have made events. The last
 // write must return the ETag that a read finds.
 func (w *lifecycleWorld) mergeAndDo(k *memRegion, entries []*region.Entry, writes ...region.Write) (results []region.Result, errs []error) {
-	rows, deps := k.newRows(), k.applied.Clone()
+	rows, deps := k.newRows(w.now), k.applied.Clone()
 	for _, e := range entries {
 		rows.AddEntryReads(e)
 		deps[e.Origin] = e.Seq
@@ -179,14 +179,14 @@ func (w *lifecycleWorld) mergeAndDo(k *memRegion, entries []*region.Entry, write
 		rows.AddWriteReads(&writes[i])
 	}
 	k.rows.LoadReadSet(rows)
+	rows.AddLostRecordReads()
 	for i := range writes {
-		rows.AddExpiryReads(&writes[i], w.now)
+		rows.AddExpiryReads(&writes[i])
 	}
 	k.rows.LoadReadSet(rows)
 	log := w.logs[k.origin]
 	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
 	p := state.NewPlan(state.NewTx(k.origin.Region, rows), entry, k.floor, state.HLC)
-	p.Now = w.now
 	for _, e := range entries {
 		p.ApplyEntry(e)
 	}
@@ -234,9 +234,11 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 	logs := w.heads().Origins()
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
-			e, rows := next[0], k.newRows()
+			e, rows := next[0], k.newRows(w.now)
 			rows.AddEntryReads(e)
-			k.rows.LoadReadSet(rows)
+			if k.rows.LoadReadSet(rows); rows.AddLostRecordReads() {
+				k.rows.LoadReadSet(rows)
+			}
 			c := state.NewTx(k.origin.Region, rows)
 			c.ApplyEntry(e)
 			k.commit(rows, &c.Ledger)
@@ -318,10 +320,13 @@ func (k *memRegion) side() state.JoinInput {
 	return state.JoinInput{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
 }
 
-func (w *lifecycleWorld) join(k *memRegion) {
-	donor := w.regions[w.IntN(3)]
+func (w *lifecycleWorld) join(k *memRegion) { w.joinFrom(k, w.regions[w.IntN(3)]) }
+
+func (w *lifecycleWorld) joinFrom(k, donor *memRegion) {
+	ours := k.side()
+	ours.Now = w.now
 	w.logf("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
-	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
+	err := state.Join(k.origin.Region, ours, donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.LedgerDelta) error {
 		k.commit(rows, account)
 		return nil
 	})

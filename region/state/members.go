@@ -60,8 +60,8 @@ type MemberLister interface {
 // AddRequestedMembersToReadSet lists the tags or fields of the records that the transaction may delete or check for existence, and
 // adds them to the read set. The store calls it before it loads the rows.
 func (r *Rows) AddRequestedMembersToReadSet(from MemberLister) error {
-	if len(r.memberListLimits)+len(r.pendingPrefsDeletions) == 0 {
-		return nil
+	if err := r.addLostMemberReads(from); err != nil || len(r.memberListLimits)+len(r.pendingPrefsDeletions) == 0 {
+		return err
 	}
 	if err := r.addSurvivingFieldReads(from); err != nil {
 		return err

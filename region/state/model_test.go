@@ -35,10 +35,11 @@ type modelWrite struct {
 
 // modelRecord is what some writes amount to.
 type modelRecord struct {
-	parts  map[string]string // fields, tags or characters; a profile or a counter has one part without a name
-	start  crdt.Stamp        // of its generation
-	after  []crdt.Stamp      // the expiries that have begun its generation
-	setter modelWrite        // of its expiry
+	parts       map[string]string        // fields, tags or characters; a profile or a counter has one part without a name
+	rank, start crdt.Stamp               // of its generation
+	after       []crdt.Stamp             // the expiries that have begun its generation
+	sources     map[string][]*modelWrite // the writes that each part consists of
+	setter      modelWrite               // of its expiry
 }
 
 func (r modelRecord) expiry() region.Expiry {
@@ -86,6 +87,8 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 		return m
 	case w.Op != region.ExpireRecord && w.Expires.Passed(now) && !w.Expires.Passed(now.Add(-delay)) && slices.Contains(before.after, stampOf(w.Expires)):
 		return nil // It ends with the previous record.
+	case expired && w.Op != region.ExpireRecord && !w.Expires.Passed(now) && len(evaluate([]*modelWrite{m}).parts) == 0:
+		return m // It only removes, so it begins no generation and sets no expiry.
 	case expired:
 		end, _ := before.expiry().Time()
 		m.rank, m.start = before.start+1, max(min(crdt.StampAt(end), crdt.StampAt(now)+1), before.setter.expiryTime+1, before.start+1)
@@ -111,10 +114,11 @@ func stampOf(e region.Expiry) crdt.Stamp {
 
 // evaluate returns the record that consists of some writes, which are in the order of their times.
 func evaluate(writes []*modelWrite) modelRecord {
-	r, rank := modelRecord{parts: map[string]string{}}, crdt.Stamp(0)
+	r, rank := modelRecord{parts: map[string]string{}, sources: map[string][]*modelWrite{}}, crdt.Stamp(0)
 	for _, w := range writes {
 		rank = max(rank, w.rank)
 	}
+	r.rank = rank
 	beginners := slices.DeleteFunc(slices.Clone(writes), func(w *modelWrite) bool { return w.rank != rank || rank == 0 })
 	sum := int64(0)
 	for _, w := range writes {
@@ -135,23 +139,51 @@ func evaluate(writes []*modelWrite) modelRecord {
 		}
 		switch w.Op {
 		case region.PutProfile:
-			r.parts[""] = w.Value
+			r.parts[""], r.sources[""] = w.Value, []*modelWrite{w}
 		case region.IncrCounter:
 			sum += w.Amount
-			r.parts[""] = fmt.Sprint(sum)
+			r.parts[""], r.sources[""] = fmt.Sprint(sum), append(r.sources[""], w)
 		case region.AddTag:
-			r.parts[w.Member] = ""
+			r.parts[w.Member], r.sources[w.Member] = "", append(slices.DeleteFunc(r.sources[w.Member], func(add *modelWrite) bool { return w.saw[add] }), w)
 		case region.PatchPrefs:
 			for _, f := range w.Fields {
-				r.parts[f.Name] = f.Value
+				r.parts[f.Name], r.sources[f.Name] = f.Value, []*modelWrite{w}
 			}
 		case region.SpliceText:
 			for _, character := range w.Value {
-				r.parts[string(character)] = ""
+				r.parts[string(character)], r.sources[string(character)] = "", []*modelWrite{w}
 			}
 		}
 	}
 	return r
+}
+
+// lostParts returns the parts that the region with the given log must list as lost when it merges some writes. That is the whole record, if they
+// expire it without having seen one of the region's writes to it. Parts that they remove are not lost.
+func lostParts(log crdt.Origin, applied, merged []*modelWrite, after modelRecord, now time.Time) (parts []string) {
+	before := evaluate(applied)
+	if before.shown(now.Add(near)) == "absent" || slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.Op == region.DeleteRecord }) ||
+		after.rank == before.rank && !after.expiry().Passed(now.Add(near)) {
+		return nil
+	}
+	unseen := func(w *modelWrite) bool {
+		return w.at.Origin == log && !slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.saw[w] })
+	}
+	setter := slices.IndexFunc(applied, func(w *modelWrite) bool {
+		return w.expiry != "" && w.expiryTime == before.setter.expiryTime && w.at == before.setter.at
+	})
+	lost := setter >= 0 && unseen(applied[setter]) && !slices.ContainsFunc(merged, func(m *modelWrite) bool {
+		return m.rank == 0 && m.expiry != "" && m.expiryTime >= before.setter.expiryTime && !m.expiry.Passed(now)
+	})
+	for part, writes := range before.sources {
+		if !slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.removes(writes[0]) }) {
+			parts, lost = append(parts, part), lost || slices.ContainsFunc(writes, unseen)
+		}
+	}
+	if !lost {
+		return nil
+	}
+	return parts
 }
 
 // removes reports whether m removes a write that it has seen. An edit of a text removes all characters, or none.

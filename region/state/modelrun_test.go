@@ -11,20 +11,22 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
 )
 
 // Three regions show what the reference model shows, after each step of seeded histories. PANGEA_HISTORIES sets their number, and
 // PANGEA_SEED the first seed.
 func TestExpiry_AgreesWithTheModel(t *testing.T) {
-	n := histories(1000)
+	n, losses := histories(1000), 0
 	first, _ := strconv.ParseUint(os.Getenv("PANGEA_SEED"), 10, 64)
 	for seed := first; seed < first+n; seed++ {
 		h := newModelRun(t, seed, format.Newest)
 		if difference := h.play(); difference != "" {
 			h.fail("%s", difference)
 		}
+		losses += h.losses
 	}
-	t.Logf("the model agrees on %d histories", n)
+	t.Logf("the model agrees on %d histories, with %d parts of records listed as lost", n, losses)
 }
 
 // The rules of format 6, which regions follow until all are upgraded, break the model in every class.
@@ -46,6 +48,7 @@ type modelRun struct {
 	writes     []*modelWrite
 	away       *memRegion // it exchanges nothing with the others
 	difference string
+	losses     int // the parts of records that had to be listed
 }
 
 func newModelRun(t *testing.T, seed uint64, format format.Version) *modelRun {
@@ -69,7 +72,13 @@ func (h *modelRun) appliedIn(v crdt.Vector) []*modelWrite {
 
 // play returns the first difference between a region and the model, or "".
 func (h *modelRun) play() string {
-	steps := []func(*memRegion){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.collectStable, h.collectStable, h.sweep, h.join, h.partition}
+	receive := h.checkingLosses(h.receive)
+	catchUp := func(k *memRegion) {
+		for !k.applied.Covers(h.heads()) {
+			receive(k)
+		}
+	}
+	steps := []func(*memRegion){h.write, h.write, h.write, h.write, receive, receive, receive, catchUp, h.collectStable, h.collectStable, h.sweep, h.checkingLosses(h.join), h.partition}
 	for i := range 48 {
 		h.now = h.now.Add(time.Duration(1+h.IntN(2)*h.IntN(600)) * time.Millisecond)
 		k, step := h.regions[h.IntN(3)], h.IntN(len(steps))
@@ -89,6 +98,24 @@ func (h *modelRun) play() string {
 		}
 	}
 	return ""
+}
+
+// checkingLosses adds the check of expiry property 5 to a step that merges.
+func (h *modelRun) checkingLosses(merge func(*memRegion)) func(*memRegion) {
+	return func(k *memRegion) {
+		applied, earlier := h.appliedIn(k.applied), len(k.conflicts)
+		merge(k)
+		merged := slices.DeleteFunc(h.appliedIn(k.applied), func(w *modelWrite) bool { return slices.Contains(applied, w) })
+		listed := k.conflicts[earlier:]
+		if slices.ContainsFunc(listed, func(c state.Conflict) bool { return !c.Winner.Null }) {
+			return // The region's write has lost to a peer's write before the record expired.
+		}
+		for _, part := range lostParts(k.origin, applied, merged, evaluate(h.appliedIn(k.applied)), h.now) {
+			if h.losses++; !slices.ContainsFunc(wholeRecords(listed), func(c state.Conflict) bool { return part == "" || slices.Contains(partNames(c), part) }) {
+				h.difference = fmt.Sprintf("%s has lost the part %q, and lists %+v", k.origin, part, listed)
+			}
+		}
+	}
 }
 
 func (h *modelRun) partition(k *memRegion) { h.away = []*memRegion{k, nil, nil}[h.IntN(3)] }
@@ -128,7 +155,7 @@ func (h *modelRun) commit(k *memRegion, writes ...region.Write) {
 
 func (h *modelRun) drawWrite(k *memRegion, nth int) region.Write {
 	record := evaluate(h.appliedIn(k.applied))
-	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), Amount: 1 + h.Int64N(1000), Text: region.TextArgs{Offset: region.EndOfText}, MustExist: h.IntN(8) == 0}
+	w := region.Write{Key: "k", Value: fmt.Sprint(2*len(h.story) + nth), Member: fmt.Sprint(h.IntN(2)), Amount: 1 + h.Int64N(1000), Text: region.TextArgs{Offset: region.EndOfText}, MustExist: h.IntN(8) == 0}
 	removes := h.IntN(4) == 0
 	switch h.class {
 	case region.Profile:

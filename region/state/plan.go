@@ -25,7 +25,6 @@ const (
 type Plan struct {
 	*Tx
 	Entry               region.Entry        // the entry under construction
-	Now                 time.Time           // the time against which expiries are evaluated
 	ActiveErasures      region.ErasureIndex // the active erasures; writes to their keys are rejected
 	EscrowAccounts      region.EscrowAccounts
 	PurgedTextDeletions *PurgedTextDeletions // the text deletions whose tombstones were collected; may be nil
@@ -39,8 +38,11 @@ type Plan struct {
 // physical time. maxPurgedStamp is an upper bound on the stamps of all tombstones that this region has collected.
 func NewPlan(c *Tx, entry region.Entry, maxPurgedStamp crdt.Stamp, mode ClockMode) *Plan {
 	c.localOrigin = entry.Origin
-	return &Plan{Tx: c, Entry: entry, Now: entry.CommittedAt, maxPurgedTombstoneStamp: maxPurgedStamp, mode: mode}
+	return &Plan{Tx: c, Entry: entry, maxPurgedTombstoneStamp: maxPurgedStamp, mode: mode}
 }
+
+// now returns the time against which expiries are evaluated.
+func (c *Tx) now() time.Time { return c.Rows.Context.Now }
 
 // VectorAfterCommit returns the version vector that the region will have applied once the entry is committed.
 func (p *Plan) VectorAfterCommit() crdt.Vector {
@@ -67,14 +69,14 @@ func (p *Plan) PlanWrite(w *region.Write) (region.Result, error) {
 		}
 		return result, err
 	}
-	result, err := p.planIdempotent(withAbsoluteExpiry(w, p.Now), (*Plan).planRecordWrite)
+	result, err := p.planIdempotent(p.Rows.Context.withAbsoluteExpiry(w), (*Plan).planRecordWrite)
 	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w
 	if result.Replayed {
 		made = nil
 		result.UnpackValue(result.Value)
 	}
-	if err == nil && p.Rows.lifecycle(ref).Expires() != "" && p.recordExists(ref, made) {
-		result.Expires = p.Rows.lifecycle(ref).Expires()
+	if stored := p.Rows.lifecycle(ref).Expires(); err == nil && stored != "" && !p.onlyRemovesExpiredData(w, stored) && p.recordExists(ref, made) {
+		result.Expires = stored
 	}
 	return result, err
 }

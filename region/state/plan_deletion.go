@@ -11,8 +11,7 @@ import (
 // recreateExpiredRecord deletes an expired record, and then applies w to the empty record. It skips w if the expiry in w has
 // passed too.
 //
-// An invalid write deletes nothing, because another region may have extended the TTL. A valid write always deletes the
-// record, even if the write is a no-op. Otherwise such an extension could bring back data that w removes.
+// An invalid write deletes nothing, because another region may have extended the TTL.
 func (p *Plan) recreateExpiredRecord(w *region.Write) (region.Result, error) {
 	result, err := p.dryRunOnEmptyRecord(w)
 	if err != nil {
@@ -25,6 +24,24 @@ func (p *Plan) recreateExpiredRecord(w *region.Write) (region.Result, error) {
 		result, err = rulesOf(w.Class()).plan(p, &anew)
 	}
 	result.Position = deleted.Position
+	return result, err
+}
+
+// onlyRemovesExpiredData reports whether w is an update that adds nothing to a record whose stored expiry has passed.
+// A write with an expiry in the past is excepted, because it asks for the deletion of the record.
+func (p *Plan) onlyRemovesExpiredData(w *region.Write, stored region.Expiry) bool {
+	return w.Op != region.SetExpiry && !guaranteesRecordExists(w) && stored.Passed(p.now()) && !w.Expires.Passed(p.now())
+}
+
+// removeFromExpiredRecord removes a tag or fields from the stored rows of an expired record. If a peer has extended the
+// TTL, the record returns without them. The result is that for an absent record.
+func (p *Plan) removeFromExpiredRecord(w *region.Write) (region.Result, error) {
+	result, err := p.dryRunOnEmptyRecord(w)
+	if err != nil || w.Op == region.SpliceText { // The offsets of an edit refer to the empty text.
+		return result, err
+	}
+	removed, err := rulesOf(w.Class()).plan(p, w)
+	result.Position = removed.Position
 	return result, err
 }
 
@@ -64,7 +81,7 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	case maxSurvivorStamp > 0: // the deletion must be stamped above the stored writes that would otherwise survive it
 		ev.Stamp = max(above+1, lifecycle.effectiveExpiryStamp(), p.maxPurgedTombstoneStamp+1)
 	default:
-		start := min(lifecycle.effectiveExpiryStamp(), crdt.StampAt(p.Now)+1) // cap at the current time, because a record may be expired slightly early
+		start := min(lifecycle.effectiveExpiryStamp(), crdt.StampAt(p.now())+1) // cap at the current time, because a record may be expired slightly early
 		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, lifecycle.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}

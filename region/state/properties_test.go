@@ -13,7 +13,7 @@ import (
 
 // Each story is played on a set, on prefs and on a text, by three regions that exchange nothing until "heal". A step is a time in
 // seconds, a region, and what it does: "+a" writes a, "+a@5" also sets the expiry, "@5" sets it by an empty write, "expire@5" by SetExpiry,
-// "delete" deletes the record, and "collect" runs garbage collection in all regions.
+// "delete" deletes the record, "merge" applies the peers' entries, and "collect" runs garbage collection in all regions.
 func TestExpiry_Properties(t *testing.T) {
 	for name, c := range map[string]struct {
 		story, want string
@@ -82,6 +82,9 @@ func (h *modelRun) step(start time.Time, words []string) {
 	w.Op = map[region.Class]region.Op{region.Prefs: region.PatchPrefs, region.Tags: region.AddTag, region.Text: region.SpliceText}[h.class]
 	switch {
 	case name == "read":
+		return
+	case name == "merge":
+		h.catchUp(h.regions[strings.Index("ap eu us", words[1])/3])
 		return
 	case name == "collect":
 		for _, k := range slices.Repeat(h.regions, 10) {

@@ -2,7 +2,6 @@ package state
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -87,29 +86,32 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 		default:
 			rulesOf(ref.Class).addEventReads(r, ev)
 		}
+		if ev.Expired || ev.Kind == region.ExpirySet {
+			r.noteLossCandidate(ref, ev)
+		}
 		r.AddLifecycleRead(ref)
 	}
 }
 
 // AddExpiryReads adds the extra rows that w needs if its record has an expiry or soft-deleted rows. The record's
 // Lifecycle must already be loaded. It reports whether the store must load more rows.
-func (r *Rows) AddExpiryReads(w *region.Write, now time.Time) bool {
+func (r *Rows) AddExpiryReads(w *region.Write) bool {
 	for line := range w.SingleWrites() {
 		if line.Class().Deletable() {
-			r.addSingleExpiryReads(withAbsoluteExpiry(line, now), now)
+			r.addSingleExpiryReads(r.Context.withAbsoluteExpiry(line))
 		}
 	}
 	return len(r.memberListLimits)+len(r.pendingPrefsDeletions) > 0
 }
 
-func (r *Rows) addSingleExpiryReads(w *region.Write, now time.Time) {
+func (r *Rows) addSingleExpiryReads(w *region.Write) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	lifecycle, rules := r.lifecycle(ref), deletionRulesOf(ref.Class)
 	if w.Op == region.RemoveOrphanedExpiry {
 		return
 	}
-	r.notePendingExpiry(ref, w.Expires) // a duration could not be noted before the time was known
-	soon := now.Add(nearExpiryWindow)
+	r.notePendingExpiry(ref, w.Expires) // AddWriteReads notes no duration.
+	soon := r.Context.Now.Add(nearExpiryWindow)
 	near := lifecycle.Expires().Passed(soon) || r.pendingExpiries[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
 		r.addLocalDeletionReads(ref)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
@@ -68,6 +69,10 @@ type TxContext struct {
 	// GenerationsEnabled is true if every region's build supports format.Generation, so that this region may use that
 	// format's rules for deletion and expiry.
 	GenerationsEnabled bool
+	// Now is the time at which the transaction evaluates expiries.
+	Now time.Time
+	// ClockUncertainty is how much later than Now it may be, if no majority of the regions' clocks agrees.
+	ClockUncertainty time.Duration
 	// MaxPurgedRowsPerTx limits the rows of deleted records that the transaction drops. Zero selects the package
 	// constant of the same name.
 	MaxPurgedRowsPerTx int
@@ -115,13 +120,14 @@ type Rows struct {
 	// Context must be set before any row is added to the read set.
 	Context TxContext
 
-	memberListLimits       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
-	pendingPrefsDeletions  map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
-	needsExistenceScan     map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
-	existenceScanLimit     int                          // the maximum number of tags or fields that an existence check scans in one record
-	loadFieldsWrittenAfter crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
-	fullyLoadedRecords     map[region.Ref]bool          // records whose deletion drops all rows at once, normally because all are loaded
-	pendingSetDeletions    map[region.Ref]bool          // the sets that the transaction may delete
+	memberListLimits       map[region.Ref]int  // for each record, the maximum number of its tags or fields to load
+	pendingPrefsDeletions  map[region.Ref]bool // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
+	needsExistenceScan     map[region.Ref]bool // records whose existence check must scan past soft-deleted tags or fields to find a live one
+	existenceScanLimit     int                 // the maximum number of tags or fields that an existence check scans in one record
+	loadFieldsWrittenAfter crdt.Vector         // fields written after these log positions may survive their record's deletion, and must be loaded
+	fullyLoadedRecords     map[region.Ref]bool // records whose deletion drops all rows at once, normally because all are loaded
+	pendingSetDeletions    map[region.Ref]bool // the sets that the transaction may delete
+	lossCandidates         map[region.Ref]lossCandidate
 	pendingExpiries        map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 

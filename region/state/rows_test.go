@@ -53,7 +53,8 @@ func TestRows_ATxSearchesBoundedHiddenRows(t *testing.T) {
 			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
 			rows.AddWriteReads(w)
 			rows.lifecycle(region.Ref{Class: region.Prefs, Key: w.Key}).softDeleteUpTo(crdt.Vector{{Region: "us"}: 1})
-			rows.AddExpiryReads(w, time.Now())
+			rows.Context.Now = time.Now()
+			rows.AddExpiryReads(w)
 		}
 		if err := rows.AddRequestedMembersToReadSet(endless{}); err != nil || len(rows.Prefs) != want {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)

@@ -56,7 +56,7 @@ func (r headRig) holdSnapshot() (release func() error) {
 func (r headRig) commit(writes ...region.Write) {
 	r.t.Helper()
 	rows, head := state.NewRows(), r.Head()
-	rows.Context = state.TxContext{Applied: crdt.Vector{us: head.Seq}, Format: head.MaxAppliedFormat}
+	rows.Context = state.TxContext{Now: time.Now(), Applied: crdt.Vector{us: head.Seq}, Format: head.MaxAppliedFormat}
 	for i := range writes {
 		rows.AddWriteReads(&writes[i])
 	}

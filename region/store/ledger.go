@@ -103,7 +103,7 @@ func queueLedgerDelta(b *bulk.Batch, delta *state.LedgerDelta) {
 	}
 	for _, c := range delta.Conflicts {
 		lost, won := c.Loser, c.Winner
-		b.Add(insertConflicts, c.Class.String(), c.Key, bulk.NullIfEmpty(c.Name), c.Verdict.String(),
+		b.Add(insertConflicts, c.Class.String(), c.Key, bulk.NullIfEmpty(c.Name), c.Reason(),
 			valueOrNull(lost), int64(lost.Stamp), lost.Origin.String(), lost.Seq, lost.Ordinal,
 			valueOrNull(won), int64(won.Stamp), won.Origin.String(), won.Seq, won.Ordinal)
 	}

@@ -135,9 +135,7 @@ func (w *Writer) retryWritesOneByOne(ctx context.Context, g *commitGroup) error 
 // planCommit prepares a group commit in memory. It applies the peers' entries and then the local writes to the affected
 // rows, and builds a log entry from the writes. It returns nil if there is nothing to commit.
 func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit, error) {
-	view := w.tracker.View()
-	now := view.MedianClockTime()
-	rows, err := w.readRows(ctx, g, now)
+	rows, err := w.readRows(ctx, g.piggybackedMerge, g.writes)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +146,8 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.MaxPurgedStamp, w.cfg.Clock)
 	p.Entry.Events = make([]region.Event, 0, len(g.writes))
-	p.Now, p.ActiveErasures, view = now, w.activeErasures, w.tracker.View()
+	view := w.tracker.View()
+	p.ActiveErasures = w.activeErasures
 	p.EscrowAccounts, p.PurgedTextDeletions = view.EscrowAccounts(), &w.purgedTextDeletions
 	p.EscrowAccounts.Own = w.session.EscrowAccount().Name
 	for i := range g.writes {
@@ -164,25 +163,6 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 		return nil, nil
 	}
 	return c, nil
-}
-
-// readRows reads the rows that the group commit g touches. A write to an expired record deletes that record first, so a
-// second query reads the rows for such deletions.
-func (w *Writer) readRows(ctx context.Context, g *commitGroup, now time.Time) (*state.Rows, error) {
-	rows, again := w.readSet(g.piggybackedMerge), false
-	for i := range g.writes {
-		rows.AddWriteReads(g.writes[i].write)
-	}
-	if err := w.session.LoadReadSet(ctx, rows); err != nil {
-		return nil, err
-	}
-	for i := range g.writes {
-		again = rows.AddExpiryReads(g.writes[i].write, now)
-	}
-	if !again {
-		return rows, nil
-	}
-	return rows, w.session.LoadReadSet(ctx, rows)
 }
 
 // appliedVectorAfter returns the region's applied vector as it will be once pendingProgress is committed.

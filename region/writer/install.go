@@ -77,7 +77,7 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 		tx.Rollback(ctx)
 	}()
 	err = state.Join(w.cfg.Region,
-		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
+		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat(), Now: w.tracker.View().MedianClockTime()},
 		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinnedRows(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		installBatchRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.activeErasures)

@@ -90,25 +90,41 @@ func lastPositions(entries []*region.Entry) crdt.Vector {
 
 // txContext returns the committed state on which the next transaction builds.
 func (w *Writer) txContext() state.TxContext {
+	view := w.tracker.View()
 	return state.TxContext{
+		Now: view.MedianClockTime(), ClockUncertainty: view.ClockUncertainty(),
 		Applied: w.applied, Stable: w.session.UnsyncedLogsStableUpTo(), Format: w.session.Head().MaxAppliedFormat,
-		GenerationsEnabled: w.tracker.View().AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxRowsDroppedPerTx,
+		GenerationsEnabled: view.AllPeersSupportFormat(format.Generation), MaxPurgedRowsPerTx: w.cfg.MaxRowsDroppedPerTx,
 	}
 }
 
-// readSet returns the set of rows that must be read to apply the batch's entries. It does not read them.
-func (w *Writer) readSet(a mergeBatch) *state.Rows {
+// readRows reads the rows that the entries of a and the writes touch. Some of them are needed only if a record expires,
+// so a second query reads those once the expiries are known.
+func (w *Writer) readRows(ctx context.Context, a mergeBatch, writes []groupedWrite) (*state.Rows, error) {
 	rows := state.NewRows()
 	rows.Context = w.txContext()
 	for _, e := range a.toApply {
 		rows.AddEntryReads(e)
 	}
-	return rows
+	for i := range writes {
+		rows.AddWriteReads(writes[i].write)
+	}
+	if err := w.session.LoadReadSet(ctx, rows); err != nil {
+		return nil, err
+	}
+	again := rows.AddLostRecordReads()
+	for i := range writes {
+		again = rows.AddExpiryReads(writes[i].write) || again
+	}
+	if !again {
+		return rows, nil
+	}
+	return rows, w.session.LoadReadSet(ctx, rows)
 }
 
 func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {
-	rows := w.readSet(a)
-	if err := w.session.LoadReadSet(ctx, rows); err != nil {
+	rows, err := w.readRows(ctx, a, nil)
+	if err != nil {
 		return nil, nil, err
 	}
 	tx, c := w.applyEntries(rows, a)

@@ -77,6 +77,11 @@ func (w *World) readFinalState() (*audit.FinalState, error) {
 			return nil, err
 		}
 		state.Vector, state.Epochs[name] = t.appliedVector(), t.logHead.Origin.Epoch
+		for _, c := range t.conflicts {
+			if c.Name == "" && c.Winner.Null {
+				state.AddLossToDeletion(c.Class.String(), c.Key)
+			}
+		}
 		if state.Ledgers[name], err = m.runningProcess.store.Ledger(context.Background()); err != nil {
 			return nil, err
 		}

@@ -180,7 +180,7 @@ func (p *party) newRows() *state.Rows {
 // plan makes writes of all classes, as the writer does.
 func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	rows := p.newRows()
-	rows.Context.GenerationsEnabled = w.chance.IntN(4) > 0
+	rows.Context.Now, rows.Context.GenerationsEnabled = w.now, w.chance.IntN(4) > 0
 	for range 1 + w.chance.IntN(5) {
 		group = append(group, w.draw())
 	}
@@ -189,7 +189,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	}
 	must(w.t, p.session.LoadReadSet(context.Background(), rows))
 	for i := range group {
-		rows.AddExpiryReads(&group[i], w.now)
+		rows.AddExpiryReads(&group[i])
 	}
 	must(w.t, p.session.LoadReadSet(context.Background(), rows))
 	head := p.session.Head()

@@ -33,13 +33,13 @@ export function lostWrite(world, c, said, open) {
     key.addEventListener('click', () => { open(c.class, c.key); find('#record').scrollIntoView({ block: 'center' }) })
     head.append(key)
   }
-  head.append(element('span', {}, chip(world, c.lost.origin), ' lost to ', chip(world, c.won.origin), c.reason === 'clock-skew' ? ', by its clock' : ''))
+  head.append(element('span', {}, chip(world, c.lost.origin), ' lost to ', chip(world, c.won.origin), c.reason === 'clock-skew' ? ', by its clock' : c.reason.startsWith('expired') ? ', by an expiry' : ''))
   const restore = element('button', { type: 'button', class: 'operates', 'data-restore': c.id, 'aria-label': `Restore lost write ${c.id}` }, 'Restore')
   restore.addEventListener('click', () => runAction(restore, said, async () => {
     const reply = await api.restore(c.id)
     return api.succeeded(reply) ? `${reply.region} has written it again, as a new write.` : reply.answer.detail
   }))
-  return element('li', {}, head, differences(c), ...['profile', 'prefs', 'text'].includes(c.class) ? [restore] : [])
+  return element('li', {}, head, differences(c), ...c.class !== 'handle' ? [restore] : [])
 }
 
 // differences lists the fields that differ, or else both values.

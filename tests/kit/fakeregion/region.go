@@ -81,9 +81,9 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		return region.Result{}, r.faults.WriteError
 	}
 	rows := state.NewRows()
-	rows.Idempotency, rows.Context = r.idempotencyResults, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
+	rows.Idempotency, rows.Context = r.idempotencyResults, state.TxContext{Now: time.Now(), Applied: r.vector, GenerationsEnabled: true}
 	rows.AddWriteReads(&w)
-	if r.rows.LoadReadSet(rows); rows.AddExpiryReads(&w, time.Now()) {
+	if r.rows.LoadReadSet(rows); rows.AddExpiryReads(&w) {
 		r.rows.LoadReadSet(rows)
 	}
 	plan := state.NewPlan(state.NewTx(r.self.Region, rows), region.Entry{
