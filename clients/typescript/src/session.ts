@@ -71,7 +71,7 @@ export class Session extends Reader {
     for (let round = 0; ; round++) {
       const current = await send(this.context, read, remaining()).catch(ignoreAbsent);
       const value = await change(current?.body.value as T | undefined);
-      const text = restoreDigits(current?.text ?? "", encodeValue(value));
+      const text = restoreDigits(current?.text ?? "{}", encodeValue(value));
       try {
         await this.#write("PUT profile", key, text, {
           ...remaining(),

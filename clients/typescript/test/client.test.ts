@@ -15,15 +15,15 @@ describe("a session", () => {
     const url = `${sandbox.address}/profile/digits`;
     const store = async (body: string) => (await fetch(url, { method: "PUT", body })).text();
     const stored = async () => /"value":(\{.*?\}|\[.*?\])/.exec(await (await fetch(url)).text())?.[1];
-    const kept = String.raw`"id":-1234567890123456789,"pi":3.14159265358979323846,"text":"\"3.141592653589793"`;
+    const kept = String.raw`"id":-1234567890123456789,"ids":[-1234567890123456790],"two":2.000000000000000001,"pi":3.14159265358979323846,"text":"\"3.141592653589793"`;
     await store(`{${kept},"n":1.50,"m":15e-1}`);
     await s.update<object>("digits", (value) => ({ ...value, n: 2 }));
-    assert.equal(await stored(), `{${kept},"n":2,"m":1.5}`);
+    assert.equal(await stored(), `{${kept},"n":2,"m":15e-1}`);
 
     for (const ambiguous of ["[9007199254740992,9007199254740993]", "[1,9007199254740993]"]) {
       await store(ambiguous);
       await assert.rejects(
-        s.update<number[]>("digits", (value = []) => [2 ** 53, ...value.slice(1)]),
+        s.update<number[]>("digits", (value = []) => [2 ** 53, ...value]),
         RangeError,
       );
       assert.equal(await stored(), ambiguous);

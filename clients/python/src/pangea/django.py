@@ -2,7 +2,6 @@
 
 import atexit
 import hashlib
-import threading
 from typing import Any
 
 from django.conf import settings
@@ -13,7 +12,6 @@ from django.core.exceptions import ImproperlyConfigured
 from . import BehindError, Client, ConditionError, ProblemError
 
 _clients: dict[str, Client] = {}
-_lock = threading.Lock()
 
 
 def get_client() -> Client:
@@ -22,11 +20,11 @@ def get_client() -> Client:
     if "addresses" not in options:
         raise ImproperlyConfigured('Add a setting such as PANGEA = {"addresses": ["http://localhost:8081"]}.')
     key = repr(options)
-    with _lock:
-        if key not in _clients:
-            _clients[key] = Client(**options)
-            atexit.register(_clients[key].close)
-        return _clients[key]
+    if key not in _clients:  # A lock could be held by another thread during a fork.
+        client = Client(**options)
+        atexit.register(client.close)
+        _clients.setdefault(key, client)
+    return _clients[key]
 
 
 def _record_key(session_key: str) -> str:
