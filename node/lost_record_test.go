@@ -27,9 +27,12 @@ func TestExpiry_LostRecordsAreListedRestoredAndErased(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	records, wide := recordsOf(t, w, "us", "trial"), recordsOf(t, w, "us", strings.Repeat("w", 200))[4]
-	var adds strings.Builder
+	var adds, removals strings.Builder
 	for n := range 1200 {
 		adds.WriteString(wide.lineOf(10+n, ""))
+	}
+	for n := range 1200 { // Removed fields sort first, and do not count towards the limit.
+		fmt.Fprintf(&removals, `{"op":"prefs.patch","key":"trial","value":{"0%d":1}}`+"\n"+`{"op":"prefs.patch","key":"trial","value":{"0%[1]d":null}}`+"\n", n)
 	}
 	w.OK(t, "us", "POST", "/batch", adds.String())
 	for _, r := range append(records, wide) {
@@ -37,6 +40,7 @@ func TestExpiry_LostRecordsAreListedRestoredAndErased(t *testing.T) {
 	}
 	w.WaitConverged(t)
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
+	w.OK(t, "us", "POST", "/batch", removals.String())
 	for _, r := range append(records, wide) {
 		w.OK(t, "eu", "POST", r.path()+"/expire", "", "X-Expires", endIn(-time.Minute))
 		r.at("eu").write(2)
@@ -44,6 +48,7 @@ func TestExpiry_LostRecordsAreListedRestoredAndErased(t *testing.T) {
 	}
 	w.HealAll(t)
 	w.WaitConverged(t)
+	waitForRows(t, w, "us", "life where part like 'cleared:%'") // Until then, conditions on wide records get 503.
 
 	restored := map[string]string{"profile": "1", "prefs": "map[1:true 2:true]", "text": "21", "counter": "3", "tags": "[1 2]"}
 	for _, r := range records {
@@ -70,6 +75,9 @@ func TestExpiry_LostRecordsAreListedRestoredAndErased(t *testing.T) {
 	w.OK(t, "us", "POST", fmt.Sprintf("/conflicts/%s/restore", lost[0].ID), "", "If-None-Match", "*")
 	if size := w.OK(t, "us", "GET", wide.path()+"?limit=0", "").Field("size"); size != "1000" {
 		t.Errorf("%s tags of the wide set are restored, want 1000", size)
+	}
+	if n := metric(t, w, "us", `pangea_lost_records_total{class="tags"}`); n != 2 {
+		t.Errorf("the metric counts %v lost sets, want 2", n)
 	}
 	balanced(t, w, "us")
 	if n, others := w.QueryInt(t, "us", "select sum(concurrent)::bigint from ledger"), conflictsOf(t, w, "eu", ""); n > 0 || len(others) > 0 {

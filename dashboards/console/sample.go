@@ -25,10 +25,11 @@ const (
 	requestsTotalMetric    = "pangea_requests_total"
 	committedEventsMetric  = "pangea_committed_events_total"
 	conflictVerdictsMetric = "pangea_verdicts_total"
+	lostRecordsMetric      = "pangea_lost_records_total"
 )
 
 // metricsScrapePath requests only the metrics that a sample needs.
-const metricsScrapePath = "/metrics?name[]=" + requestSecondsMetric + "&name[]=" + requestsTotalMetric + "&name[]=" + committedEventsMetric + "&name[]=" + conflictVerdictsMetric
+const metricsScrapePath = "/metrics?name[]=" + requestSecondsMetric + "&name[]=" + requestsTotalMetric + "&name[]=" + committedEventsMetric + "&name[]=" + conflictVerdictsMetric + "&name[]=" + lostRecordsMetric
 
 // parseMetricsSample parses the output of a region's /metrics, and stamps the sample with the given time.
 func parseMetricsSample(at time.Time, text io.Reader) (metricsSample, error) {
@@ -48,7 +49,7 @@ func parseMetricsSample(at time.Time, text io.Reader) (metricsSample, error) {
 	}
 	s.committedWrites = metrics.Sum(committedEventsMetric, nil)
 	s.failedRequests = metrics.Sum(requestsTotalMetric, func(m *dto.Metric) bool { return scrape.Label(m, "status") == "5xx" })
-	s.lostWrites = metrics.Sum(conflictVerdictsMetric, func(m *dto.Metric) bool {
+	s.lostWrites = metrics.Sum(lostRecordsMetric, nil) + metrics.Sum(conflictVerdictsMetric, func(m *dto.Metric) bool {
 		v := scrape.Label(m, "verdict")
 		return v == "concurrent" || v == "clock-skew"
 	})

@@ -26,7 +26,7 @@ func (a *stateReader) readConflicts(r *client.Client, state *FinalState) error {
 	more := slices.ContainsFunc(a.History.Records, func(r history.Record) bool { return r.Expires != "" })
 	for before := ""; more; {
 		var page struct{ Conflicts []region.Conflict }
-		if err := r.Get("/conflicts?limit=1000"+before, &page); err != nil {
+		if err := r.Get("/conflicts?limit=200"+before, &page); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 		for _, c := range page.Conflicts {

@@ -20,6 +20,9 @@ func (c *httpCall) restoreConflict() error {
 // reapplyLostWrite submits the losing write of a conflict as a new write. A text is appended to the current one, and a
 // counter or set is added to it.
 func (c *httpCall) reapplyLostWrite(lost region.Conflict) error {
+	if lost.Reason == region.ReasonExpiredTruncated && len(lost.Loser.Value) == len("{}") {
+		return problemUnprocessable.withDetail("Write the record again from a backup: this conflict holds none of its tags or fields.")
+	}
 	switch region.ClassNamed(lost.Class) {
 	case region.Profile:
 		return c.replaceProfile(string(lost.Loser.Value))
@@ -40,6 +43,9 @@ func (c *httpCall) restoreCounter(value string) error {
 	if err != nil {
 		return problemUnprocessable.withDetail("The value is too large for one increment: read it from GET /conflicts, and add it in parts.")
 	}
+	if amount == 0 {
+		return c.getCounter()
+	}
 	return c.commitAndRespond(region.Write{Op: region.IncrCounter, Amount: amount}, func(result region.Result) error {
 		return c.respondCounterValue(result.Value)
 	})
@@ -48,8 +54,8 @@ func (c *httpCall) restoreCounter(value string) error {
 // restoreTags adds the tags of a JSON array in one atomic batch. The request's condition is checked before the first.
 func (c *httpCall) restoreTags(array []byte) error {
 	var tags []string
-	if err := json.Unmarshal(array, &tags); err != nil || len(tags) == 0 {
-		return problemUnprocessable.withDetail("Add the tags yourself: this conflict holds none of them.")
+	if err := json.Unmarshal(array, &tags); err != nil {
+		return err
 	}
 	batch := region.Write{Op: region.AtomicBatch}
 	for _, tag := range tags {

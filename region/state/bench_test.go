@@ -68,12 +68,12 @@ func BenchmarkTx_ApplyEntry(b *testing.B) {
 			log := bench.NewLogGenerator(crdt.Origin{Region: name, Epoch: 1}, group)
 			turns[i] = log.Next(b, n)
 			rows.AddEntryReads(turns[i])
-			state.NewTx("us", rows).ApplyEntry(turns[i])
+			state.NewTx("us", rows).ApplyEntries(turns[i])
 			turns[i] = log.Next(b, n)
 		}
 		for i := 0; b.Loop(); i++ {
 			e := turns[i%2]
-			state.NewTx("us", rows).ApplyEntry(e)
+			state.NewTx("us", rows).ApplyEntries(e)
 			again(e)
 		}
 	})

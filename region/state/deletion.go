@@ -49,9 +49,7 @@ func (c *Tx) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
-	if d.Expired && d.removesConcurrentWrites() && d.lifecycle.winningTombstones(d.Class).Compare(crdt.Lifecycle{d.Deletion}) < 0 {
-		c.listIfLost(ref, d.Deletion)
-	}
+	c.noteDeletion(d)
 	deletionRulesOf(ev.RecordClass).applyDeletion(c, d)
 }
 

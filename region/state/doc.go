@@ -4,7 +4,7 @@
 //	rows := NewRows()
 //	rows.AddWriteReads(write)   declare the read set, which the store then loads
 //	tx := NewTx(self, rows)
-//	tx.ApplyEntry(entry)        apply a remote entry to the rows
+//	tx.ApplyEntries(entries…)   apply remote entries to the rows
 //	NewPlan(tx, …).PlanWrite(w) turn a local write into events, and apply them
 //	                            the store commits tx.Rows and tx.Ledger atomically
 //

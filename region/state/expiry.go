@@ -32,8 +32,8 @@ func (c *Tx) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 		return
 	}
 	winner, loss, lost := crdt.Put(lifecycle.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
-	if !outlasts(region.Expiry(winner.Value), c.now()) {
-		c.listIfLost(ref, crdt.Deletion{Meta: at, Deps: deps})
+	if winner.Meta == at {
+		c.noteExpiry(ref, region.Expiry(ev.Value), at, deps)
 	}
 	lifecycle.Expiry = winner
 	if lost {

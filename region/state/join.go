@@ -80,10 +80,7 @@ func (j *snapshotMerger) join(p *rowPair) error {
 	}
 	r.peerHasDataRows = r.peerHasDataRows || p.peerHasDataRows
 	if p.ours.LifecycleRowName == "" {
-		if j.mergeLifecycles(); r.lost != nil {
-			r.lost.addRow(&p.ours)
-		}
-		rules.join(j, &p.ours, &p.theirs)
+		j.joinDataRow(rules, p)
 		return nil
 	}
 	for lifecycle, row := range map[*Lifecycle]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
@@ -92,6 +89,17 @@ func (j *snapshotMerger) join(p *rowPair) error {
 		}
 	}
 	return nil
+}
+
+func (j *snapshotMerger) joinDataRow(rules classRules, p *rowPair) {
+	r, listed := &j.currentRecord, len(j.Ledger.Conflicts)
+	if j.mergeLifecycles(); r.expiredCopy != nil {
+		r.expiredCopy.addRow(&p.ours)
+	}
+	rules.join(j, &p.ours, &p.theirs)
+	if len(j.Ledger.Conflicts) > listed && !hasMembers(r.Class) {
+		r.expiredCopy = nil
+	}
 }
 
 // setIfChanged records a change of the row with the given key, if its new value differs from its old value.

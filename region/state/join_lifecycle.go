@@ -14,7 +14,7 @@ type recordBeingMerged struct {
 	ours, theirs     Lifecycle
 	joinedLifecycle  Lifecycle
 	lifecyclesMerged bool
-	lost             *lostRecord // set if the snapshot expires the record
+	expiredCopy      *recordCopy // set if the snapshot expires the record
 	peerHasDataRows  bool        // true if the peer's snapshot has data for this record, and not only deletion or expiry metadata
 }
 
@@ -54,7 +54,7 @@ func (j *snapshotMerger) mergeLifecycles() {
 	if lost {
 		r.joinedLifecycle.keepLoserIfRevivable(expiryPseudoField, loss)
 	}
-	r.lost = j.newLostRecord()
+	r.expiredCopy = j.copyIfExpiredBySnapshot()
 }
 
 // tombstoneCollected reports whether a replica has applied latestDeletion and has since purged its tombstone.
@@ -88,9 +88,8 @@ func (j *snapshotMerger) survivingWrites(field string, ours, theirs crdt.Registe
 // lost. It is called after the record's last row.
 func (j *snapshotMerger) finishRecord() {
 	r := &j.currentRecord
-	if j.mergeLifecycles(); r.lost != nil {
-		r.lost.listIn(&j.Ledger)
-	}
+	j.mergeLifecycles()
+	j.listIfLost(r.expiredCopy, j.ourVersion)
 	for range ChangedLifecycleRows(&r.ours, &r.joinedLifecycle) {
 		j.Rows.AddLifecycleRead(r.Ref)
 		*j.Rows.Lifecycles[r.Class][r.Key] = RowChange[Lifecycle]{Old: r.ours, New: r.joinedLifecycle}
@@ -102,8 +101,8 @@ func (j *snapshotMerger) finishRecord() {
 // neither write survives.
 func (j *snapshotMerger) joinRegister(ours, theirs *Row) crdt.Register {
 	a, b := j.survivingWrites(ours.MemberName, ours.Register, theirs.Register)
-	if was := ours.Register; a != was && !j.currentRecord.joinedLifecycle.LastDeletion.Saw(was.Meta) {
-		j.recordLossToDeletion(ours.Class, ours.member(), was, j.currentRecord.joinedLifecycle.LastDeletion[0].Meta)
+	if was, by := ours.Register, j.currentRecord.joinedLifecycle.LastDeletion; a != was && !by.Saw(was.Meta) && (!was.Null || !by[0].Expired) {
+		j.recordLossToDeletion(ours.Class, ours.member(), was, by[0].Meta)
 	}
 	merge := crdt.JoinField
 	if ours.Class == region.Profile && !j.hasDeletions {

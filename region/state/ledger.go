@@ -43,6 +43,8 @@ func (t *EventCounts) counterFor(v crdt.Verdict) *int64 {
 type LedgerDelta struct {
 	EventCounts map[LedgerKey]*EventCounts
 	Conflicts   []Conflict
+	// LostRecordClasses has the class of each conflict that holds a whole record, for metrics.
+	LostRecordClasses []region.Class
 	// DeleteAllConflicts makes the commit delete all recorded conflicts, including those in Conflicts. It is set if the
 	// database has missed an erasure, and can no longer determine which conflicts contain erased data.
 	DeleteAllConflicts bool

@@ -187,9 +187,7 @@ func (w *lifecycleWorld) mergeAndDo(k *memRegion, entries []*region.Entry, write
 	log := w.logs[k.origin]
 	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
 	p := state.NewPlan(state.NewTx(k.origin.Region, rows), entry, k.floor, state.HLC)
-	for _, e := range entries {
-		p.ApplyEntry(e)
-	}
+	p.ApplyEntries(entries...)
 	for i := range writes {
 		before := len(p.Entry.Events)
 		result, err := p.PlanWrite(&writes[i])
@@ -234,19 +232,26 @@ func (w *lifecycleWorld) receive(k *memRegion) {
 	logs := w.heads().Origins()
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
-			e, rows := next[0], k.newRows(w.now)
-			rows.AddEntryReads(e)
-			if k.rows.LoadReadSet(rows); rows.AddLostRecordReads() {
-				k.rows.LoadReadSet(rows)
-			}
-			c := state.NewTx(k.origin.Region, rows)
-			c.ApplyEntry(e)
-			k.commit(rows, &c.Ledger)
-			k.applied[e.Origin] = e.Seq
-			w.logf("%s applies %d of %s", k.origin, e.Seq, e.Origin)
+			w.merge(k, next[0])
 			return
 		}
 	}
+}
+
+// merge applies entries in one transaction.
+func (w *lifecycleWorld) merge(k *memRegion, entries ...*region.Entry) {
+	rows := k.newRows(w.now)
+	for _, e := range entries {
+		rows.AddEntryReads(e)
+		k.applied[e.Origin] = e.Seq
+		w.logf("%s applies %d of %s", k.origin, e.Seq, e.Origin)
+	}
+	if k.rows.LoadReadSet(rows); rows.AddLostRecordReads() {
+		k.rows.LoadReadSet(rows)
+	}
+	c := state.NewTx(k.origin.Region, rows)
+	c.ApplyEntries(entries...)
+	k.commit(rows, &c.Ledger)
 }
 
 func (w *lifecycleWorld) catchUp(k *memRegion) {

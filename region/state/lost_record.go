@@ -17,101 +17,100 @@ import (
 // its record's key, as in the entry.
 const maxLostMembers, maxLostBytes = 1000, 256 << 10
 
-// lostRecord collects the rows of a record that a peer's event expires.
-type lostRecord struct {
+// recordCopy is a record as the region showed it before a merge that may expire it.
+type recordCopy struct {
 	region.Ref
-	localRegion string
-	applied     crdt.Vector
-	expiry      crdt.Meta      // the write that set the record's expiry in this region
-	expiredBy   crdt.Lifecycle // the peer's event; Expired is false if it sets an expiry instead of deleting
+	members   []string // the JSON of each tag or field, or of the only value
+	bytes     int
+	truncated bool
+	// lastWrites has an element for each log that has written to the record or its expiry. A counter stores only the
+	// position of each log's first increment.
+	lastWrites map[crdt.Origin]crdt.Meta
 
-	unseenWrite crdt.Meta // a local write that expiredBy had not seen, or zero
-	members     []string  // the JSON of each tag or field, or of the only value
-	bytes       int
-	truncated   bool
+	expiredBy        crdt.Lifecycle // the event that has expired the record during the merge, or nil
+	expiredOnRequest bool           // that event sets an expiry which had passed when it was written
+	deleted          bool           // the merge has ended the record's generation, so later events do not concern the copy
 }
 
-// outlasts reports whether a record with the given expiry counts as unexpired at the time now. The margin covers
-// the difference between two regions' clocks, and records that expire early (expiry property 4).
+func newRecordCopy(ref region.Ref, lifecycle *Lifecycle) *recordCopy {
+	return &recordCopy{Ref: ref, lastWrites: map[crdt.Origin]crdt.Meta{lifecycle.Expiry.Origin: lifecycle.Expiry.Meta}}
+}
+
+// outlasts reports whether a record with the given expiry counts as unexpired at the time now. The margin covers the
+// difference between two regions' clocks, and records that expire early (expiry property 4).
 func outlasts(expiry region.Expiry, now time.Time) bool {
 	return expiry == "" || !expiry.Passed(now.Add(nearExpiryWindow))
 }
 
 // addRow adds one data row, which must not be soft-deleted.
-func (l *lostRecord) addRow(row *Row) {
+func (c *recordCopy) addRow(row *Row) {
 	switch r := row.Register; {
-	case l.Class == region.Profile && !r.Empty():
-		l.noteWrite(r.Meta)
-		l.members = []string{r.Value}
-	case l.Class == region.Prefs && !r.Empty() && !r.Null:
-		l.noteWrite(r.Meta)
-		l.addMember(jsonMember(row.MemberName, r))
-	case l.Class == region.Tags && len(row.Dots) > 0:
+	case c.Class == region.Profile && !r.Empty():
+		c.noteWrite(r.Meta)
+		c.members = []string{r.Value}
+	case c.Class == region.Prefs && !r.Empty() && !r.Null:
+		c.noteWrite(r.Meta)
+		c.addMember(jsonMember(row.MemberName, r))
+	case c.Class == region.Tags && len(row.Dots) > 0:
 		for _, add := range row.Dots {
-			l.noteWrite(crdt.Meta{Origin: add.Origin, Seq: add.Seq, Ordinal: add.Ordinal})
+			c.noteWrite(crdt.Meta{Origin: add.Origin, Seq: add.Seq, Ordinal: add.Ordinal})
 		}
-		l.addMember(jsonString(row.MemberName))
-	case l.Class == region.Counter && formatCounter(row.Counter) != "0":
+		c.addMember(jsonString(row.MemberName))
+	case c.Class == region.Counter && row.Counter.Exists():
 		for log := range row.Counter.Live() {
-			l.noteLogHead(log) // A share does not store the position of its last increment.
+			c.noteWrite(crdt.Meta{Origin: log, Seq: row.Counter[log].Born})
 		}
-		l.members = []string{formatCounter(row.Counter)}
-	case l.Class == region.Text:
-		l.addText(text.New(slices.Clone(row.Runs)))
+		c.members = []string{formatCounter(row.Counter)}
+	case c.Class == region.Text:
+		c.addText(text.New(slices.Clone(row.Runs)))
 	}
 }
 
-func (l *lostRecord) addText(doc *text.Document) {
+func (c *recordCopy) addText(doc *text.Document) {
 	for run := range doc.Runs() {
 		if len(run.Removed) == 0 {
-			l.noteWrite(crdt.Meta{Origin: run.Origin, Seq: run.Seq})
+			c.noteWrite(crdt.Meta{Origin: run.Origin, Seq: run.Seq})
 		}
 	}
 	if doc.Len() > 0 {
-		l.members = []string{jsonString(doc.String())}
+		c.members = []string{jsonString(doc.String())}
 	}
 }
 
-func (l *lostRecord) addMember(member string) {
-	size := len(l.Key) + len(member)
-	if len(l.members) == maxLostMembers || l.bytes+size > maxLostBytes {
-		l.truncated = true
+func (c *recordCopy) addMember(member string) {
+	size := len(c.Key) + len(member)
+	if len(c.members) == maxLostMembers || c.bytes+size > maxLostBytes {
+		c.truncated = true
 		return
 	}
-	l.members, l.bytes = append(l.members, member), l.bytes+size
+	c.members, c.bytes = append(c.members, member), c.bytes+size
 }
 
-func (l *lostRecord) noteWrite(write crdt.Meta) {
-	if write.Origin.Region == l.localRegion && write.Seq > l.unseenWrite.Seq && !l.expiredBy.Saw(write) {
-		l.unseenWrite = write
+func (c *recordCopy) noteWrite(write crdt.Meta) {
+	if write.Seq >= c.lastWrites[write.Origin].Seq {
+		c.lastWrites[write.Origin] = write
 	}
 }
 
-// noteLogHead assumes that the last entry of log has written to the record.
-func (l *lostRecord) noteLogHead(log crdt.Origin) {
-	l.noteWrite(crdt.Meta{Origin: log, Seq: l.applied[log]})
-}
-
-// listIn adds the record to the conflicts of delta if it is lost. The counts of events do not change.
-func (l *lostRecord) listIn(delta *LedgerDelta) {
-	if l.unseenWrite.Seq > 0 && l.expiredBy[0].Expired && (l.Class == region.Profile || l.Class == region.Text) {
-		return // The deletion lists that write, which is the whole record.
+// unseenWrite returns a write of localRegion to the record that c.expiredBy had not seen, or zero. If the copy does not
+// show a log's last write, it assumes the last entry of that log, unless a client has asked for the record to expire.
+func (c *recordCopy) unseenWrite(localRegion string, applied crdt.Vector) crdt.Meta {
+	for _, log := range applied.Origins() {
+		write, written := c.lastWrites[log]
+		if unknown := c.truncated || c.Class == region.Counter && written; unknown && !c.expiredOnRequest {
+			write = crdt.Meta{Origin: log, Seq: applied[log]}
+		}
+		if log.Region == localRegion && write.Seq > 0 && !c.expiredBy.Saw(write) {
+			return write
+		}
 	}
-	if l.noteWrite(l.expiry); l.unseenWrite.Seq == 0 || len(l.members) == 0 && !l.truncated {
-		return
-	}
-	c := Conflict{Class: l.Class, Member: Member{Key: l.Key}, expiryReason: region.ReasonExpired}
-	if l.truncated {
-		c.expiryReason = region.ReasonExpiredTruncated
-	}
-	c.Loser, c.Winner = crdt.Register{Meta: l.unseenWrite, Value: l.value()}, crdt.Register{Meta: l.expiredBy[0].Meta, Null: true}
-	delta.Conflicts = append(delta.Conflicts, c)
+	return crdt.Meta{}
 }
 
 // value returns the record as JSON.
-func (l *lostRecord) value() string {
-	members := strings.Join(l.members, ",")
-	switch l.Class {
+func (c *recordCopy) value() string {
+	members := strings.Join(c.members, ",")
+	switch c.Class {
 	case region.Prefs:
 		return "{" + members + "}"
 	case region.Tags:
@@ -120,43 +119,32 @@ func (l *lostRecord) value() string {
 	return members
 }
 
-// listIfLost is called just before an event expires a record, and lists the record if it is lost.
-func (c *Tx) listIfLost(ref region.Ref, event crdt.Deletion) {
-	lifecycle, candidate := c.Rows.lifecycle(ref), c.Rows.lossCandidates[ref]
-	if !candidate.requested || event.Origin.Region == c.localRegion || !outlasts(lifecycle.Expires(), c.now()) {
+// hasMembers reports whether records of the class consist of tags or fields. Any conflict of another class holds the
+// whole record.
+func hasMembers(class region.Class) bool { return class == region.Prefs || class == region.Tags }
+
+// listIfLost adds a record to the conflicts if it is lost. applied is the region's vector before the merge. The counts of
+// events do not change.
+func (c *Tx) listIfLost(record *recordCopy, applied crdt.Vector) {
+	if record == nil || record.expiredBy == nil || len(record.members) == 0 && !record.truncated {
 		return
 	}
-	l := lostRecord{Ref: ref, localRegion: c.localRegion, applied: c.Rows.Context.Applied, expiry: lifecycle.Expiry.Meta, expiredBy: crdt.Lifecycle{event}}
-	if l.truncated = candidate.truncated; l.truncated {
-		for log := range l.applied {
-			l.noteLogHead(log)
-		}
+	write := record.unseenWrite(c.localRegion, applied)
+	if write.Seq == 0 {
+		return
 	}
-	c.addLoadedRows(&l)
-	l.listIn(&c.Ledger)
+	lost := Conflict{Class: record.Class, Member: Member{Key: record.Key}, expiryReason: region.ReasonExpired}
+	if record.truncated {
+		lost.expiryReason = region.ReasonExpiredTruncated
+	}
+	lost.Loser, lost.Winner = crdt.Register{Meta: write, Value: record.value()}, crdt.Register{Meta: record.expiredBy[0].Meta, Null: true}
+	c.Ledger.Conflicts = append(c.Ledger.Conflicts, lost)
+	c.Ledger.LostRecordClasses = append(c.Ledger.LostRecordClasses, record.Class)
 }
 
-func (c *Tx) addLoadedRows(l *lostRecord) {
-	switch l.Class {
-	case region.Profile:
-		l.addRow(&Row{Register: c.Rows.Profile[l.Key].New})
-	case region.Counter:
-		l.addRow(&Row{Counter: c.Rows.Counter[l.Key].New})
-	case region.Text:
-		l.addText(c.Rows.Text[l.Key])
-	}
-	for _, name := range c.loadedMemberNames(l.Class, l.Key) {
-		m := Member{l.Key, name}
-		if c.purgeSoftDeleted(l.Class, m); l.Class == region.Tags {
-			l.addRow(&Row{MemberName: name, Dots: c.Rows.Tags[m].New})
-		} else {
-			l.addRow(&Row{MemberName: name, Register: c.Rows.Prefs[m].New})
-		}
-	}
-}
-
-// newLostRecord returns nil unless the snapshot expires the current record while that is unexpired here.
-func (j *snapshotMerger) newLostRecord() *lostRecord {
+// copyIfExpiredBySnapshot returns an empty copy of the current record if that is unexpired here and the snapshot
+// expires it. Otherwise it returns nil.
+func (j *snapshotMerger) copyIfExpiredBySnapshot() *recordCopy {
 	r := &j.currentRecord
 	expiredBy := r.winningTombstones()
 	switch deleted, _ := j.replicasMissingDeletion(); {
@@ -169,5 +157,7 @@ func (j *snapshotMerger) newLostRecord() *lostRecord {
 	if !outlasts(r.ours.Expires(), j.joinedAt) {
 		return nil
 	}
-	return &lostRecord{Ref: r.Ref, localRegion: j.localRegion, applied: j.ourVersion, expiry: r.ours.Expiry.Meta, expiredBy: expiredBy}
+	record := newRecordCopy(r.Ref, &r.ours)
+	record.expiredBy = expiredBy
+	return record
 }

@@ -15,21 +15,22 @@ import (
 
 // The stories are written as those of TestExpiry_Properties. In the end us merges the log or the snapshot of ap.
 func TestLostRecord_IsListedWhole(t *testing.T) {
-	for name, c := range map[string]struct{ story, byLog, bySnapshot string }{
-		"an extension":                     {"0 ap +a@5, heal, 1 us expire@99, 6 ap +c", "a", "a"},
-		"an extension with a write":        {"0 ap +a@5, heal, 1 us +b@99, 6 ap +c", "ab", "ab"},
-		"a write after a peer's extension": {"0 ap +a@5, heal, 1 eu expire@99, 2 us merge, 3 us +b, 6 ap +c", "ab", "ab"},
-		"a later creation":                 {"0 ap +a@1, 2 ap +c@3, 4 us +b@99", "ab", "b"},
-		"a later creation without a TTL":   {"0 ap +a@1, 4 us +b", "ab", "b"},
-		"an extension that is overwritten": {"0 ap +a@5, heal, 1 us expire@99, 2 ap expire@6, 7 us read", "a", "a"},
+	for name, c := range map[string]struct{ story, want string }{
+		"an extension":                     {"0 ap +a@5, heal, 1 us expire@99, 6 ap +c", "a"},
+		"an extension with a write":        {"0 ap +a@5, heal, 1 us +b@99, 6 ap +c", "ab"},
+		"a write after a peer's extension": {"0 ap +a@5, heal, 1 eu expire@99, 2 us merge, 3 us +b, 6 ap +c", "ab"},
+		"a later creation":                 {"0 ap +a@1, 2 ap +c@3, 4 us +b@99", "b"},
+		"a later creation without a TTL":   {"0 ap +a@1, 4 us +b", "b"},
+		"an extension that is overwritten": {"0 ap +a@5, heal, 1 us expire@99, 2 ap expire@6, 7 us read", "a"},
 		"only a peer's extension":          {story: "0 us +a@5, heal, 1 eu expire@99, 2 us merge, 6 ap +c"},
 		"an extension that has passed":     {story: "0 ap +a@5, heal, 1 us expire@7, 6 ap +c, 8 us read"},
 		"an extension that was seen":       {story: "0 us +a@99, heal, 1 ap expire@2, 3 ap +c"},
+		"an expiry that was extended":      {story: "0 us +b@99, 1 ap +a@3, 2 ap expire@50, 5 us read"},
 		"a client's deletion":              {story: "0 ap +a@5, heal, 1 us expire@99, 2 ap delete"},
 		"a write that adds nothing":        {story: "0 ap +a@5, heal, 1 us expire@99, 6 ap @50"},
 	} {
 		for _, seed := range []uint64{1, 3, 4} {
-			for bySnapshot, want := range map[bool]string{false: c.byLog, true: c.bySnapshot} {
+			for _, bySnapshot := range []bool{false, true} {
 				h := newModelRun(t, seed, format.Newest)
 				start, us := h.now, h.regions[2]
 				for step := range strings.SplitSeq(c.story, ", ") {
@@ -38,13 +39,13 @@ func TestLostRecord_IsListedWhole(t *testing.T) {
 				if bySnapshot {
 					h.joinFrom(us, h.regions[0])
 				}
-				h.catchUp(us)
+				h.merge(us, h.logs[h.regions[0].origin][us.applied[h.regions[0].origin]:]...)
 				var got string
 				for _, lost := range wholeRecords(us.conflicts) {
 					got += strings.Join(partNames(lost), "")
 				}
-				if got != want {
-					t.Errorf("%s, %s, by snapshot %t: us lists %q, want %q", name, h.class, bySnapshot, got, want)
+				if got != c.want {
+					t.Errorf("%s, %s, by snapshot %t: us lists %q, want %q", name, h.class, bySnapshot, got, c.want)
 				}
 			}
 		}

@@ -55,12 +55,15 @@ type MemberLister interface {
 	// from logs that the vector omits are ignored. It also returns the fields that have an entry in
 	// Lifecycle.RevivableWrites.
 	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
+	// LiveMembers visits the first limit tags or fields of each record that are neither removed nor soft-deleted. It
+	// may stop early once the visited values of a record exceed maxBytes.
+	LiveMembers(refs []region.Ref, limit, maxBytes int, visit func(*Row)) error
 }
 
 // AddRequestedMembersToReadSet lists the tags or fields of the records that the transaction may delete or check for existence, and
 // adds them to the read set. The store calls it before it loads the rows.
 func (r *Rows) AddRequestedMembersToReadSet(from MemberLister) error {
-	if err := r.addLostMemberReads(from); err != nil || len(r.memberListLimits)+len(r.pendingPrefsDeletions) == 0 {
+	if err := r.copyMembers(from); err != nil || len(r.memberListLimits)+len(r.pendingPrefsDeletions) == 0 {
 		return err
 	}
 	if err := r.addSurvivingFieldReads(from); err != nil {

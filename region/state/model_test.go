@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -38,7 +39,7 @@ type modelRecord struct {
 	parts       map[string]string        // fields, tags or characters; a profile or a counter has one part without a name
 	rank, start crdt.Stamp               // of its generation
 	after       []crdt.Stamp             // the expiries that have begun its generation
-	sources     map[string][]*modelWrite // the writes that each part consists of
+	sources     map[string][]*modelWrite // the writes that each part, and the expiry, consists of
 	setter      modelWrite               // of its expiry
 }
 
@@ -132,7 +133,7 @@ func evaluate(writes []*modelWrite) modelRecord {
 			}
 		}
 		if w.expiry != "" && w.expiryTime > r.setter.expiryTime {
-			r.setter = *w
+			r.setter, r.sources["expiry"] = *w, []*modelWrite{w}
 		}
 		if slices.ContainsFunc(writes, func(later *modelWrite) bool { return later.saw[w] && later.removes(w) }) {
 			continue
@@ -158,32 +159,21 @@ func evaluate(writes []*modelWrite) modelRecord {
 	return r
 }
 
-// lostParts returns the parts that the region with the given log must list as lost when it merges some writes. That is the whole record, if they
-// expire it without having seen one of the region's writes to it. Parts that they remove are not lost.
-func lostParts(log crdt.Origin, applied, merged []*modelWrite, after modelRecord, now time.Time) (parts []string) {
-	before := evaluate(applied)
-	if before.shown(now.Add(near)) == "absent" || slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.Op == region.DeleteRecord }) ||
-		after.rank == before.rank && !after.expiry().Passed(now.Add(near)) {
-		return nil
+// isExpiredByMerge reports whether a record was readable before a merge, and has expired or been replaced by a new generation after it.
+func isExpiredByMerge(before, after modelRecord, now time.Time) bool {
+	return before.shown(now.Add(near)) != "absent" && (after.rank != before.rank || after.expiry().Passed(now.Add(near)))
+}
+
+// isLost reports whether the region with the given log must list a record that the merged writes have expired. It must if they had not seen one
+// of its writes to the record, unless a client has deleted the record, or has given a counter an expiry in the past.
+func isLost(log crdt.Origin, before modelRecord, merged []*modelWrite) bool {
+	onRequest := func(m *modelWrite) bool {
+		return m.Op == region.DeleteRecord || m.Class() == region.Counter && m.expiry.Passed(m.time.Time())
 	}
 	unseen := func(w *modelWrite) bool {
 		return w.at.Origin == log && !slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.saw[w] })
 	}
-	setter := slices.IndexFunc(applied, func(w *modelWrite) bool {
-		return w.expiry != "" && w.expiryTime == before.setter.expiryTime && w.at == before.setter.at
-	})
-	lost := setter >= 0 && unseen(applied[setter]) && !slices.ContainsFunc(merged, func(m *modelWrite) bool {
-		return m.rank == 0 && m.expiry != "" && m.expiryTime >= before.setter.expiryTime && !m.expiry.Passed(now)
-	})
-	for part, writes := range before.sources {
-		if !slices.ContainsFunc(merged, func(m *modelWrite) bool { return m.removes(writes[0]) }) {
-			parts, lost = append(parts, part), lost || slices.ContainsFunc(writes, unseen)
-		}
-	}
-	if !lost {
-		return nil
-	}
-	return parts
+	return !slices.ContainsFunc(merged, onRequest) && slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(before.sources))...), unseen)
 }
 
 // removes reports whether m removes a write that it has seen. An edit of a text removes all characters, or none.

@@ -2,6 +2,7 @@ package state_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -26,7 +27,7 @@ func TestExpiry_AgreesWithTheModel(t *testing.T) {
 		}
 		losses += h.losses
 	}
-	t.Logf("the model agrees on %d histories, with %d parts of records listed as lost", n, losses)
+	t.Logf("the model agrees on %d histories, with %d records listed as lost", n, losses)
 }
 
 // The rules of format 6, which regions follow until all are upgraded, break the model in every class.
@@ -48,7 +49,7 @@ type modelRun struct {
 	writes     []*modelWrite
 	away       *memRegion // it exchanges nothing with the others
 	difference string
-	losses     int // the parts of records that had to be listed
+	losses     int // the records that had to be listed
 }
 
 func newModelRun(t *testing.T, seed uint64, format format.Version) *modelRun {
@@ -106,16 +107,27 @@ func (h *modelRun) checkingLosses(merge func(*memRegion)) func(*memRegion) {
 		applied, earlier := h.appliedIn(k.applied), len(k.conflicts)
 		merge(k)
 		merged := slices.DeleteFunc(h.appliedIn(k.applied), func(w *modelWrite) bool { return slices.Contains(applied, w) })
-		listed := k.conflicts[earlier:]
-		if slices.ContainsFunc(listed, func(c state.Conflict) bool { return !c.Winner.Null }) {
-			return // The region's write has lost to a peer's write before the record expired.
+		before := evaluate(applied)
+		expired, listed := isExpiredByMerge(before, evaluate(h.appliedIn(k.applied)), h.now), false
+		for _, c := range k.conflicts[earlier:] {
+			if c.Reason() == region.ReasonExpired && (listed || !expired || !holdsParts(c, before.parts)) {
+				h.difference = fmt.Sprintf("%s showed %s, and lists %+v", k.origin, before.shown(h.now), k.conflicts[earlier:])
+			}
+			listed = listed || c.Reason() == region.ReasonExpired || c.Class != region.Prefs
 		}
-		for _, part := range lostParts(k.origin, applied, merged, evaluate(h.appliedIn(k.applied)), h.now) {
-			if h.losses++; !slices.ContainsFunc(wholeRecords(listed), func(c state.Conflict) bool { return part == "" || slices.Contains(partNames(c), part) }) {
-				h.difference = fmt.Sprintf("%s has lost the part %q, and lists %+v", k.origin, part, listed)
+		if expired && isLost(k.origin, before, merged) {
+			if h.losses++; !listed {
+				h.difference = fmt.Sprintf("%s has lost %v, and does not list it", k.origin, before.parts)
 			}
 		}
 	}
+}
+
+func holdsParts(c state.Conflict, parts map[string]string) bool {
+	if value, single := parts[""]; single {
+		return c.Loser.Value == value
+	}
+	return slices.Equal(partNames(c), slices.Sorted(maps.Keys(parts)))
 }
 
 func (h *modelRun) partition(k *memRegion) { h.away = []*memRegion{k, nil, nil}[h.IntN(3)] }

@@ -86,8 +86,8 @@ func (r *Rows) AddEntryReads(e *region.Entry) {
 		default:
 			rulesOf(ref.Class).addEventReads(r, ev)
 		}
-		if ev.Expired || ev.Kind == region.ExpirySet {
-			r.noteLossCandidate(ref, ev)
+		if ev.Expired || ev.Kind == region.ExpirySet && !outlasts(region.Expiry(ev.Value), r.Context.Now) {
+			r.expiringRecords = append(r.expiringRecords, ref)
 		}
 		r.AddLifecycleRead(ref)
 	}

@@ -130,7 +130,7 @@ func (r *replica) receive(e *region.Entry) bool {
 	rows.AddEntryReads(e)
 	r.fill(rows)
 	c := state.NewTx(r.origin.Region, rows)
-	c.ApplyEntry(e)
+	c.ApplyEntries(e)
 	r.keep(c.Rows, &c.Ledger)
 	r.applied[e.Origin] = e.Seq
 	return true

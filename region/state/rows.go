@@ -120,14 +120,15 @@ type Rows struct {
 	// Context must be set before any row is added to the read set.
 	Context TxContext
 
-	memberListLimits       map[region.Ref]int  // for each record, the maximum number of its tags or fields to load
-	pendingPrefsDeletions  map[region.Ref]bool // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
-	needsExistenceScan     map[region.Ref]bool // records whose existence check must scan past soft-deleted tags or fields to find a live one
-	existenceScanLimit     int                 // the maximum number of tags or fields that an existence check scans in one record
-	loadFieldsWrittenAfter crdt.Vector         // fields written after these log positions may survive their record's deletion, and must be loaded
-	fullyLoadedRecords     map[region.Ref]bool // records whose deletion drops all rows at once, normally because all are loaded
-	pendingSetDeletions    map[region.Ref]bool // the sets that the transaction may delete
-	lossCandidates         map[region.Ref]lossCandidate
+	memberListLimits       map[region.Ref]int           // for each record, the maximum number of its tags or fields to load
+	pendingPrefsDeletions  map[region.Ref]bool          // prefs records that the transaction may delete; their fields are loaded if they fit the row budget
+	needsExistenceScan     map[region.Ref]bool          // records whose existence check must scan past soft-deleted tags or fields to find a live one
+	existenceScanLimit     int                          // the maximum number of tags or fields that an existence check scans in one record
+	loadFieldsWrittenAfter crdt.Vector                  // fields written after these log positions may survive their record's deletion, and must be loaded
+	fullyLoadedRecords     map[region.Ref]bool          // records whose deletion drops all rows at once, normally because all are loaded
+	pendingSetDeletions    map[region.Ref]bool          // the sets that the transaction may delete
+	expiringRecords        []region.Ref                 // the record of each merged event that deletes it as expired, or sets an expiry that has passed
+	recordCopies           map[region.Ref]*recordCopy   // those of expiringRecords that are unexpired before the merge
 	pendingExpiries        map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 

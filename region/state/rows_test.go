@@ -35,6 +35,8 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 // endless lists as many members of each record as it is asked for.
 type endless struct{ MemberLister }
 
+func (endless) LiveMembers([]region.Ref, int, int, func(*Row)) error { return nil }
+
 func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
 	for ref, n := range most {

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"fmt"
 	"unicode/utf8"
 
@@ -90,7 +91,11 @@ func (c *Tx) exceedsRowPurgeBudget(doc *text.Document) bool {
 func (c *Tx) addTextConflict(key string, doc *text.Document, seenByDeletion func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
 		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !seenByDeletion(at) {
-			c.addDeletionConflict(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)
+			lost := crdt.Register{Meta: at, Value: jsonString(doc.String())}
+			if before := c.Rows.recordCopies[region.Ref{Class: region.Text, Key: key}]; before != nil {
+				lost.Value = cmp.Or(before.value(), lost.Value) // The merge may have added a peer's expired characters to doc.
+			}
+			c.addDeletionConflict(region.Text, Member{Key: key}, lost, by)
 			return
 		}
 	}

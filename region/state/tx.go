@@ -31,11 +31,16 @@ func NewTx(localRegion string, rows *Rows) *Tx {
 	return &Tx{Rows: rows, Ledger: LedgerDelta{EventCounts: map[LedgerKey]*EventCounts{}}, localRegion: localRegion}
 }
 
-// ApplyEntry applies the events of e, in order.
-func (c *Tx) ApplyEntry(e *region.Entry) {
-	for i := range e.Events {
-		c.apply(&e.Events[i], crdt.Meta{Origin: e.Origin, Seq: e.Seq, Ordinal: e.FirstOrdinal + uint64(i)}, e.Deps)
+// ApplyEntries applies the peers' entries in order, and lists the records that are lost to an expiry. It must precede
+// the transaction's local writes.
+func (c *Tx) ApplyEntries(entries ...*region.Entry) {
+	c.Rows.copyValues()
+	for _, e := range entries {
+		for i := range e.Events {
+			c.apply(&e.Events[i], crdt.Meta{Origin: e.Origin, Seq: e.Seq, Ordinal: e.FirstOrdinal + uint64(i)}, e.Deps)
+		}
 	}
+	c.listLostRecords()
 }
 
 // apply merges one event into its row. If this region wrote the event, apply also counts it in the ledger (I9). Events

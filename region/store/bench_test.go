@@ -114,7 +114,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 
 	tx := state.NewTx("us", rows)
 	for _, e := range run {
-		tx.ApplyEntry(e)
+		tx.ApplyEntries(e)
 	}
 	merged := time.Now()
 	took.merge += merged.Sub(read)

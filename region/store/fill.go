@@ -80,6 +80,33 @@ func (w recordMemberLister) FirstMembers(limits map[region.Ref]int) (map[region.
 	return names, nil
 }
 
+// LiveMembers implements state.MemberLister.
+func (w recordMemberLister) LiveMembers(refs []region.Ref, limit, maxBytes int, visit func(*state.Row)) error {
+	keys, batch := map[region.Class][]string{}, &pgx.Batch{}
+	for _, ref := range refs {
+		keys[ref.Class] = append(keys[ref.Class], ref.Key)
+	}
+	batch.Queue(`select t.* from unnest($1::text[]) wanted cross join lateral (
+		select key, tag, origin, ordinal, seq from tags where key = wanted and `+whereTagNotDeleted+` and tag <= (
+			select max(tag) from (select distinct tag from tags where key = wanted and `+whereTagNotDeleted+` order by tag limit $2) first)
+		order by tag offset 0) t`, keys[region.Tags], limit).Query(func(rows pgx.Rows) error {
+		return scanTags(rows, func(key, tag string, dots crdt.Dots) error {
+			visit(&state.Row{Class: region.Tags, Key: key, MemberName: tag, Dots: dots})
+			return nil
+		})
+	})
+	batch.Queue(`select key, field, value, stamp, origin, seq, ordinal from unnest($1::text[]) wanted cross join lateral (
+		select *, sum(octet_length(value)) over (order by field rows unbounded preceding) - octet_length(value) as bytes_before
+		from prefs where key = wanted and value is not null and `+whereNotDeleted(region.Prefs, "prefs")+` order by field limit $2) f
+		where bytes_before <= $3`, keys[region.Prefs], limit, maxBytes).Query(func(rows pgx.Rows) error {
+		return scanRegisters(rows, func(key, field string, r crdt.Register) error {
+			visit(&state.Row{Class: region.Prefs, Key: key, MemberName: field, Register: r})
+			return nil
+		})
+	})
+	return wrapUnavailable("read the records that a merge may expire", w.conn.SendBatch(w.ctx, batch).Close())
+}
+
 // queueRowWrites queues the statements that store the changed rows. It returns the schema version that the database will
 // have after the commit.
 func (w *Session) queueRowWrites(b *bulk.Batch, rows *state.Rows) int32 {

@@ -87,7 +87,7 @@ func (h *setHistory) applyRandomEntry(ref region.Ref) *state.Tx {
 		}
 	}
 	tx := state.NewTx("us", rows)
-	tx.ApplyEntry(e)
+	tx.ApplyEntries(e)
 	h.applied[origin] = e.Seq
 	return tx
 }

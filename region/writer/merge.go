@@ -137,8 +137,8 @@ func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store
 	pendingProgress := maps.Clone(a.progress)
 	tx := state.NewTx(w.cfg.Region, rows)
 	tx.Pins = w.session.PinnedPrefixes()
+	tx.ApplyEntries(a.toApply...)
 	for _, e := range a.toApply {
-		tx.ApplyEntry(e)
 		p := w.progressOfLog(e.Origin, pendingProgress)
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		pendingProgress[e.Origin] = p

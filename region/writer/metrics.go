@@ -21,6 +21,7 @@ type metrics struct {
 	appliedEvents            *prometheus.CounterVec
 	visibilityLag            *prometheus.HistogramVec
 	discardedEventsByVerdict *prometheus.CounterVec
+	lostRecords              *prometheus.CounterVec
 	committedEvents          *prometheus.CounterVec
 }
 
@@ -49,10 +50,12 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			"origin"),
 		discardedEventsByVerdict: metric.CounterVec(reg, "pangea_verdicts_total",
 			"Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.", "class", "verdict"),
+		lostRecords:     metric.CounterVec(reg, "pangea_lost_records_total", "Records that this region has listed at /conflicts because a peer expired them, by class.", "class"),
 		committedEvents: metric.CounterVec(reg, "pangea_committed_events_total", "Events committed by clients of this region, by class.", "class"),
 	}
 	for _, c := range region.Classes() {
 		m.committedEvents.WithLabelValues(c.String())
+		m.lostRecords.WithLabelValues(c.String())
 		for _, v := range crdt.Verdicts() {
 			m.discardedEventsByVerdict.WithLabelValues(c.String(), v.String())
 		}
@@ -81,6 +84,9 @@ func (m *metrics) countApplied(e *region.Entry, now time.Time, offset time.Durat
 
 // countLedgerDelta adds a transaction's numbers of committed and discarded events to the Prometheus counters.
 func (m *metrics) countLedgerDelta(a *state.LedgerDelta) {
+	for _, class := range a.LostRecordClasses {
+		m.lostRecords.WithLabelValues(class.String()).Inc()
+	}
 	for key, t := range a.EventCounts {
 		class := key.Class.String()
 		m.committedEvents.WithLabelValues(class).Add(float64(t.Committed))

@@ -53,7 +53,7 @@ func (w *pair) merge(p, other *party) {
 	must(w.t, p.session.LoadReadSet(ctx, c.Rows))
 	tx := state.NewTx(p.name, c.Rows)
 	for _, e := range run {
-		tx.ApplyEntry(e)
+		tx.ApplyEntries(e)
 	}
 	c.LedgerDelta = &tx.Ledger
 	w.commit(p, c)

@@ -94,6 +94,17 @@ func (r Rows) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, 
 	return names, nil
 }
 
+// LiveMembers implements state.MemberLister.
+func (r Rows) LiveMembers(refs []region.Ref, limit, _ int, visit func(*state.Row)) error {
+	for _, ref := range refs {
+		live := slices.DeleteFunc(r.ForKey(ref.Class, ref.Key), func(row state.Row) bool { return row.LifecycleRowName != "" || row.Register.Null })
+		for i := range min(len(live), limit) {
+			visit(&live[i])
+		}
+	}
+	return nil
+}
+
 // FieldsAfter implements state.MemberLister.
 func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
 	for _, key := range keys {
