@@ -44,13 +44,15 @@ func (c *condition) parse(value string, negated bool) error {
 }
 
 // parseETags parses "*" or a list of entity tags, and returns neither if the list is invalid. Quotes are optional, because
-// shells remove them. Weak tags count as strong ones, because proxies that compress a response weaken its tag.
+// shells remove them. It ignores what proxies add to the tag of a response that they compress: nginx prepends W/, and
+// Apache appends the encoding, as in "1f-gzip".
 func parseETags(list string) (etags []region.ETag, wildcard bool) {
 	for text := range strings.SplitSeq(list, ",") {
 		if text = strings.TrimSpace(text); text == "*" {
 			wildcard = true
 		} else if text != "" {
-			etags = append(etags, region.ParseETag(strings.Trim(strings.TrimPrefix(text, "W/"), `"`)))
+			tag, _, _ := strings.Cut(strings.Trim(strings.TrimPrefix(text, "W/"), `"`), "-")
+			etags = append(etags, region.ParseETag(tag))
 		}
 		if len(etags) > maxETags || wildcard && etags != nil {
 			return nil, false

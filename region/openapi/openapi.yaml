@@ -3463,7 +3463,7 @@ components:
       additionalProperties: {type: integer, minimum: 1}
     IfMatch:
       type: string
-      description: With `*`, the record must exist. With up to 100 entity tags, separated by commas, the profile or prefs must have one of them. Quotes and `W/` are optional.
+      description: With `*`, the record must exist. With up to 100 entity tags, separated by commas, the profile or prefs must have one of them. Quotes and `W/` are optional, and a suffix such as `-gzip` is ignored.
       minLength: 1
     IfNoneMatch:
       type: string
