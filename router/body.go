@@ -8,7 +8,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/recordpath"
 	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/api"
 )
 
 const (
@@ -28,9 +30,18 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	}
 	r := refusalForReadError(err)
 	if errors.Is(err, httpserver.ErrTooLarge) {
-		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", limit, maxBatchBytes)}
+		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", routeLimit(req, limit), maxBatchBytes)}
 	}
 	return nil, &r
+}
+
+// routeLimit returns the size of the largest body that both the router, with the given limit, and a region accept.
+func routeLimit(req *fasthttp.RequestCtx, limit int) int {
+	if limit == maxBatchBytes {
+		return limit
+	}
+	path := recordpath.Parse(string(req.Method()), string(req.URI().PathOriginal()))
+	return api.BodyLimit(path.Root == "text" && path.Verb == "splice")
 }
 
 // refusalForReadError returns the error response for a request that could not be read completely.

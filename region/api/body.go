@@ -12,8 +12,8 @@ import (
 // byteOrderMark is the UTF-8 BOM, which some Windows editors put at the start of a file.
 var byteOrderMark = []byte("\ufeff")
 
-// bodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
-func bodyLimit(isTextEdit bool) int {
+// BodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
+func BodyLimit(isTextEdit bool) int {
 	if isTextEdit {
 		return region.MaxTextEditBytes
 	}

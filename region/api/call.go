@@ -143,7 +143,7 @@ func (c *httpCall) checkReady() error {
 // receiveBody reads the request body. It then restarts the request's timeout and checks readiness again, because a slow
 // client may have taken long.
 func (c *httpCall) receiveBody() error {
-	maxBytes := bodyLimit(c.op.kind == kindTextEdit)
+	maxBytes := BodyLimit(c.op.kind == kindTextEdit)
 	if c.op.kind < kindWrite {
 		maxBytes = maxBatchBytes
 	}

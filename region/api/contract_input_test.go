@@ -61,6 +61,8 @@ func bodyCases() []contractCase {
 		{"bodies: 64 deep, and one more", []step{
 			{Do: "PUT /profile/{key}", Body: nested(64), Status: 200},
 			{Do: "PUT /profile/{key}", Body: nested(65), Status: 400, Problem: "malformed"},
+			{Do: "POST /batch", Body: `{"op":"profile.put","key":"{key}","value":` + nested(64) + `}`, Status: 200, Raw: `{"status":200,`},
+			{Do: "POST /batch", Body: `{"op":"profile.put","key":"{key}","value":` + nested(65) + `}`, Status: 200, Raw: `/problems/malformed`},
 			{Do: "PUT /profile/{key}", Body: nested(20_000), Status: 400, Problem: "malformed"},
 			{Do: "PUT /profile/{key}", Body: `"[[` + strings.Repeat(`\"[`, 100) + `"`, Status: 200},
 			{Do: "PATCH /prefs/{key}", Body: `{"a":` + nested(64) + `}`, Status: 400, Problem: "malformed"},

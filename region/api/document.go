@@ -33,7 +33,10 @@ func checkKey(key string) error {
 
 // compactJSON validates src as a single JSON value without duplicate members or invalid UTF-8, and appends it to dst
 // without white space. Numbers, escapes and the order of members are preserved.
-func compactJSON(dst, src []byte) ([]byte, error) {
+func compactJSON(dst, src []byte) ([]byte, error) { return compactNestedJSON(dst, src, 0) }
+
+// compactNestedJSON is like compactJSON, but does not count the given number of outer levels toward the nesting limit.
+func compactNestedJSON(dst, src []byte, outerLevels int) ([]byte, error) {
 	if len(bytes.TrimSpace(src)) == 0 {
 		return dst, problemMalformed.withDetail("Send a JSON body.")
 	}
@@ -41,7 +44,7 @@ func compactJSON(dst, src []byte) ([]byte, error) {
 	if err != nil {
 		return dst, problemMalformed.withDetail("Send one valid JSON text: %.200v.", err)
 	}
-	if _, depth := measureJSONValue(doc[len(dst):]); depth > maxJSONDepth {
+	if _, depth := measureJSONValue(doc[len(dst):]); depth-outerLevels > maxJSONDepth {
 		return dst, problemMalformed.withDetail("Nest arrays and objects at most %d deep.", maxJSONDepth)
 	}
 	return doc, nil

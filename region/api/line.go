@@ -30,7 +30,7 @@ func (b *batchRequest) parseLine(raw []byte) (l batchLine) {
 	if err == nil && in[batchFieldID] != nil {
 		l.id, err = parseName("id", in[batchFieldID])
 	}
-	if maxBytes := bodyLimit(string(in[batchFieldOp]) == `"text.splice"`); err == nil && len(raw) > maxBytes {
+	if maxBytes := BodyLimit(string(in[batchFieldOp]) == `"text.splice"`); err == nil && len(raw) > maxBytes {
 		err = problemTooLarge.withDetail("Send at most %d bytes in such a line.", maxBytes)
 	}
 	if err == nil {
@@ -81,7 +81,7 @@ func (b *batchRequest) parseLineOptions(w *region.Write, expires, ifMatch, ifNon
 
 // compactJSONLine validates one NDJSON line, and appends it to dst without white space.
 func compactJSONLine(dst, raw []byte) ([]byte, error) {
-	dst, err := compactJSON(dst, raw)
+	dst, err := compactNestedJSON(dst, raw, 1) // A value may be as deep in a line as in a body.
 	if err != nil && bytes.Contains(raw, []byte("}{")) {
 		err = problemMalformed.withDetail("Send one JSON object a line. curl -d removes the line ends: use --data-binary.")
 	}
@@ -90,7 +90,7 @@ func compactJSONLine(dst, raw []byte) ([]byte, error) {
 
 // BatchLineKey returns the key of a batch line. ok is false if the line is malformed or has no valid key.
 func BatchLineKey(text []byte) (key string, ok bool) {
-	doc, err := compactJSON(nil, text)
+	doc, err := compactJSONLine(nil, text)
 	if err != nil {
 		return "", false
 	}

@@ -14,7 +14,7 @@ const SetNeedsOperator = "Use the credentials of the role operator for counter.s
 
 // IsSetLine reports whether a batch line is a counter.set or a stock.set.
 func IsSetLine(text []byte) bool {
-	doc, err := compactJSON(nil, text)
+	doc, err := compactJSONLine(nil, text)
 	if err != nil {
 		return false
 	}
