@@ -52,9 +52,10 @@ func (v *invocation) read(ctx context.Context, key string) (client.Item, error) 
 	return client.Item{}, client.ErrNotFound
 }
 
-// printWhole prints a record. It reads the rest of a large set, and prints a line for each page.
+// printWhole prints a record. It reads the rest of a large set, and prints a line for each page. All lines have the
+// expiry of the first, even if a write changes it meanwhile.
 func (v *invocation) printWhole(ctx context.Context, item client.Item) (err error) {
-	for err == nil {
+	for expires := item.Expires; err == nil; item.Expires = expires {
 		if v.class != client.ClassTags || len(item.Tags) > 0 {
 			err = v.out.printItem(v.class, item, false)
 		}
