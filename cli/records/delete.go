@@ -33,9 +33,22 @@ func deleteCommand() *cli.Command {
 	}
 }
 
-// standardInput returns standard input without a byte order mark, and converted if that mark says UTF-16.
-func (v *invocation) standardInput() io.Reader {
-	return transform.NewReader(v.Root().Reader, unicode.BOMOverride(transform.Nop))
+// decodeText returns r without a byte order mark, and converted if that mark says UTF-16.
+func decodeText(r io.Reader) io.Reader {
+	return transform.NewReader(r, unicode.BOMOverride(transform.Nop))
+}
+
+// flushingReader calls flush before each read, because a read from a pipe may block for any time.
+type flushingReader struct {
+	reader io.Reader
+	flush  func() error
+}
+
+func (r flushingReader) Read(p []byte) (int, error) {
+	if err := r.flush(); err != nil {
+		return 0, err
+	}
+	return r.reader.Read(p)
 }
 
 // deletion sends deletions in batches, and counts their results.
@@ -76,8 +89,9 @@ func (d *deletion) addAll(ctx context.Context) error {
 	if !readKeys && !readTags {
 		return d.add(ctx, keys, tags)
 	}
-	lines := bufio.NewScanner(d.standardInput())
-	for lines.Scan() {
+	stdin := flushingReader{d.Root().Reader, func() error { return d.send(ctx) }}
+	lines := bufio.NewScanner(decodeText(bufio.NewReaderSize(stdin, bufio.MaxScanTokenSize)))
+	for lines.Scan() && lines.Err() == nil { // After an error, the last line may be only a part of a key.
 		switch line := lines.Text(); {
 		case line == "":
 			continue

@@ -66,8 +66,11 @@ func (v *invocation) put(ctx context.Context) error {
 		}
 		return err
 	}
-	if v.class == client.ClassProfile && json.Valid([]byte(value)) { // The largest profiles do not fit a line of a batch.
+	if v.class == client.ClassProfile && json.Valid([]byte(value)) { // The largest values do not fit a line of a batch.
 		return v.session.PutProfile(ctx, key, json.RawMessage(value), options...)
+	}
+	if v.class == client.ClassPrefs && json.Valid([]byte(value)) {
+		return v.session.PatchPrefs(ctx, key, json.RawMessage(value), options...)
 	}
 	var batch client.Batch
 	if err := v.addWrites(&batch, key, value); err != nil {
@@ -88,7 +91,7 @@ func (v *invocation) readValue() (string, error) {
 	if value := strings.Join(v.args[1:], "\n"); value != "-" {
 		return value, nil
 	}
-	value, err := io.ReadAll(io.LimitReader(v.standardInput(), maxValueBytes+1))
+	value, err := io.ReadAll(io.LimitReader(decodeText(v.Root().Reader), maxValueBytes+1))
 	if len(value) > maxValueBytes {
 		return "", errors.New("standard input has over 4 MiB: for many records or tags, use `pangea import`")
 	}
@@ -106,10 +109,8 @@ func (v *invocation) addWrites(batch *client.Batch, key, value string) error {
 		}
 	case class == client.ClassHandle:
 		batch.Claim(key, strings.TrimRight(value, "\r\n"))
-	case (class == client.ClassProfile || class == client.ClassPrefs) && !json.Valid([]byte(value)):
+	case class == client.ClassProfile, class == client.ClassPrefs:
 		return fmt.Errorf(`%q is not JSON: write an object as '{"a":1}', and a string as '"text"'`, shorten(value))
-	case class == client.ClassPrefs:
-		batch.PatchPrefs(key, json.RawMessage(value))
 	case notInteger != nil:
 		return fmt.Errorf("a %s takes a whole number of 64 bits, not %q", class, shorten(value))
 	case class == client.ClassCounter && add:
