@@ -144,6 +144,17 @@ func TestImport(t *testing.T) {
 		expect(t, "/tags/s", "tags", "[a d]")
 		runImport(t, `{"class":"tags","key":"s","tags":["a"],"expires":"2001-01-01T00:00Z"}`, "", 1, "1 still-exists")
 	})
+	run("mistakes in the flags stop the import", func(t *testing.T) {
+		rows := repeat(1500, "{\"user_id\":%d}\n") + `{"id":1}`
+		runImport(t, rows, "--class prefs --key w{id}", 1, "1000 refused", `No row has the member "id"`, "add --keep-going")
+		runImport(t, rows, "--class prefs --key w{id} --keep-going", 1, "1 written")
+		rows = "id,n\na,2.000\n" + strings.Repeat("a,1\n", 1000) + "b,1.250.000\n"
+		runImport(t, rows, "--class prefs --key w{id} --number n", 1, "line 1003", "name the decimal mark")
+	})
+	run("the lines of a set get the first expiry", func(t *testing.T) {
+		runImport(t, repeat(3, `{"class":"tags","key":"live","tags":["%d"],"expires":"210%[1]d-01-01T00:00:00Z"}`+"\n"), "", 0, "3 written")
+		runImport(t, `{"class":"tags","key":"live","tags":["0","1","2"],"expires":"2100-01-01T00:00:00Z"}`, "--check", 0)
+	})
 	run("stock with sales", func(t *testing.T) {
 		const line = `{"class":"stock","key":"lamp","left":9}`
 		runImport(t, line, "", 0, "1 written")

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/poll"
 )
@@ -28,8 +29,7 @@ const (
 // importer runs one import.
 type importer struct {
 	session               *client.Session
-	mapping               *mapping
-	keys                  *keyIndex
+	records               *recordReader
 	report                *report
 	check, merge, restock bool
 	retryFor              time.Duration // how long a chunk is retried after its first failure
@@ -50,7 +50,7 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 	for bytes := 0; inputErr == nil || len(running) > 0; running = slices.Delete(running, 0, 1) {
 		for inputErr == nil && len(running) < maxRunningChunks && bytes < maxRunningChunks*maxChunkBytes {
 			c := &chunk{}
-			inputErr = im.fillChunk(c)
+			inputErr = im.records.fillChunk(c)
 			c.task.Go(func() error { return im.importChunk(ctx, c) })
 			running, bytes = append(running, c), bytes+c.bytes
 		}
@@ -61,33 +61,16 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 			return err
 		}
 		bytes -= running[0].bytes
-		read, total := im.mapping.reader.Progress()
+		read, total := im.records.mapping.reader.Progress()
 		im.report.progress.Update(im.report.rows, read, total)
+		if inputErr == input.ErrIdle && len(running) == 1 { // All rows so far are done, so wait for more.
+			inputErr = nil
+		}
 	}
 	if inputErr == io.EOF {
 		return nil
 	}
 	return inputErr
-}
-
-// fillChunk reads rows until c is full. It returns io.EOF at the end of the input.
-func (im *importer) fillChunk(c *chunk) error {
-	for len(c.records) < maxChunkRows && c.bytes < maxChunkBytes {
-		row, err := im.mapping.reader.Next()
-		if err != nil {
-			return err
-		}
-		r := &record{line: row.Line, row: row.Raw}
-		if r.err = im.mapping.fill(r, row); r.err == nil {
-			r.err = im.keys.checkUnique(r)
-		}
-		if im.keys.err != nil {
-			return fmt.Errorf("%w: set TMPDIR to a directory with free space", im.keys.err)
-		}
-		// Each field or tag takes memory beyond its text.
-		c.records, c.bytes = append(c.records, r), c.bytes+len(row.Raw)+32*(len(r.fields)+len(r.tags))
-	}
-	return nil
 }
 
 // importChunk imports the valid rows of c. Each attempt begins with a read, and so repeats only what is missing.

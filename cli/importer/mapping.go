@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -21,16 +20,17 @@ import (
 type mapping struct {
 	class               client.Class // empty if the rows are export lines
 	key, value, expires template
-	flagByColumn        map[string]string // "number", "bool", "json" or "ignore", by the folded name of the column
+	flagByColumn        map[string]string // "number", "bool", "json", "array", "text" or "ignore", by the folded name of the column
+	epoch               string            // the unit of expiries that are numbers
 	keepNames           bool
 	reader              *input.Reader
 	folded              map[string]string // caches input.Fold
+	numbers             map[string]*input.NumberColumn
+	found               map[string]bool // for each column of the flags, whether a row has had it; empty before the first row
+	lastSet             *record         // the most recent line of a set in an export
 }
 
 const maxCachedNames = 10_000
-
-// roundedNumber matches what a spreadsheet makes of a number with more than 11 digits.
-var roundedNumber = regexp.MustCompile(`^\d[.,]\d+E\+[1-9]\d$`)
 
 func (m *mapping) fold(name string) string {
 	folded, ok := m.folded[name]
@@ -47,29 +47,17 @@ func (m *mapping) columns() []string {
 	return append(slices.Concat(m.key, m.value, m.expires).columns(), slices.Sorted(maps.Keys(m.flagByColumn))...)
 }
 
-// notes returns the reader's notes, and one for each column of the flags that no JSON row had.
-func (m *mapping) notes() []string {
-	notes, seen := m.reader.Notes(), slices.Collect(maps.Values(m.folded))
-	for _, column := range m.columns() {
-		if m.reader.IsJSON() && 0 < len(seen) && len(seen) < maxCachedNames && !slices.Contains(seen, column) {
-			notes = append(notes, fmt.Sprintf("No row has the member %q. Check its name in the flags.", column))
-		}
-	}
-	return notes
-}
+// isAbsent reports whether there were rows, and none of them had column.
+func (m *mapping) isAbsent(column string) bool { return len(m.found) > 0 && !m.found[column] }
 
-// checkIdentifiers refuses a row of CSV in which a spreadsheet has rounded a part of the key, a tag or a claimant.
-func (m *mapping) checkIdentifiers(values object) error {
-	parts := m.key
-	if m.class == client.ClassTags || m.class == client.ClassHandle {
-		parts = slices.Concat(m.key, m.value)
-	}
-	for _, part := range parts {
-		if text := textOf(values[part.column]); !m.reader.IsJSON() && roundedNumber.MatchString(text) {
-			return fmt.Errorf("the column %q has %s, which a spreadsheet has rounded; save the column as text, with all digits", part.column, text)
+// notes returns the notes on the input, including one for each column of the flags that no JSON row had.
+func (m *mapping) notes() []string {
+	for _, column := range m.columns() {
+		if m.isAbsent(column) {
+			m.reader.Notes().Add("absent "+column, "No row has the member %q. Check its name in the flags.", column)
 		}
 	}
-	return nil
+	return m.reader.Notes().Sentences
 }
 
 // fill sets the key, content and expiry of r from a row.
@@ -79,32 +67,39 @@ func (m *mapping) fill(r *record, row input.Row) error {
 		return err
 	}
 	if r.Class = m.class; r.Class == "" {
-		return r.fromExport(fields)
+		return m.fillFromExport(r, fields)
 	}
-	values := object{}
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		column := m.fold(name)
-		values[column] = fields[name]
-		if fields[name], err = m.convert(m.flagByColumn[column], fields[name]); err != nil {
-			return fmt.Errorf("the column %q: %w", name, err)
-		}
-		// In prefs a missing value stays, as null, so that it removes its field with --merge too.
-		if m.flagByColumn[column] == "ignore" || fields[name] == nil && r.Class != client.ClassPrefs {
-			delete(fields, name)
-		}
-	}
+	values := m.valuesOf(row, fields)
 	if r.Key, err = m.key.expand(values); err != nil {
+		return err
+	}
+	if err := cmp.Or(m.checkIdentifiers(values), checkNames("key", r.Key)); err != nil {
 		return err
 	}
 	content, err := m.content(fields, values)
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(m.checkIdentifiers(values), checkNames("key", r.Key), r.setContent(content)); err != nil || m.expires == nil {
+	if err := r.setContent(content); err != nil || m.expires == nil {
 		return err
 	}
-	expiry, _ := m.expires.expand(values) // a row without a value never expires
-	return r.setExpiry(expiry)
+	return m.fillExpiry(r, values)
+}
+
+// fillFromExport gives consecutive lines of a set the expiry of the first. In an export of release 0.4.0, each has the
+// expiry that the set had when that line was read.
+func (m *mapping) fillFromExport(r *record, line object) error {
+	if line["frozen"] != nil {
+		m.reader.Notes().Add("frozen", "Frozen units of stock were not imported, first in line %d.", r.line)
+	}
+	if err := r.fromExport(line); err != nil || r.Class != client.ClassTags {
+		return err
+	}
+	if m.lastSet != nil && m.lastSet.Key == r.Key {
+		r.expires = m.lastSet.expires
+	}
+	m.lastSet = r
+	return nil
 }
 
 // fieldsOf returns the members of a JSON row, or the cells of a CSV row as strings. A missing cell is nil.
@@ -114,15 +109,11 @@ func (m *mapping) fieldsOf(row input.Row) (object, error) {
 		return nil, row.Err
 	}
 	if m.reader.IsJSON() {
-		err := jsonv2.Unmarshal(row.Object, &fields)
-		return fields, err
+		return membersOf(row.Object)
 	}
 	for i, name := range m.reader.Columns() {
-		if first, _ := utf8.DecodeRuneInString(name); !m.keepNames && (unicode.IsUpper(first) || strings.Contains(name, " ")) {
-			name = m.fold(name)
-		}
-		if !row.Cells[i].Missing {
-			fields[name] = quote(row.Cells[i].Text)
+		if name = m.fieldName(name); !row.Cells[i].Missing {
+			fields[name] = input.Quote(row.Cells[i].Text)
 		} else if name != "" {
 			fields[name] = nil
 		}
@@ -130,36 +121,76 @@ func (m *mapping) fieldsOf(row input.Row) (object, error) {
 	return fields, nil
 }
 
-// convert gives a string the type that a flag names; a blank one is then missing. Other values keep their type.
-func (m *mapping) convert(flag string, value json.RawMessage) (json.RawMessage, error) {
-	if flag == "" || flag == "ignore" || value == nil || value[0] != '"' {
-		return value, nil
+// fieldName returns the name of the field for a column of CSV.
+func (m *mapping) fieldName(column string) string {
+	if first, _ := utf8.DecodeRuneInString(column); !m.keepNames && (unicode.IsUpper(first) || strings.Contains(column, " ")) {
+		return m.fold(column)
 	}
-	switch text := textOf(value); {
-	case strings.TrimSpace(text) == "":
-		return nil, nil
-	case flag == "number":
-		n, err := m.reader.Number(text)
-		return json.RawMessage(n), err
-	case flag == "bool":
-		b, err := input.Bool(text)
-		return fmt.Append(nil, b), err
-	default:
-		return input.JSON(text)
+	return column
+}
+
+// valuesOf returns the values of the columns that the flags name, by their folded names.
+func (m *mapping) valuesOf(row input.Row, fields object) object {
+	values := object{}
+	for column := range m.flagByColumn {
+		value, ok := m.member(fields, column)
+		values[column], m.found[column] = value, m.found[column] || ok
 	}
+	for _, part := range slices.Concat(m.expires, m.value, m.key) {
+		if part.column == "" {
+			continue
+		}
+		path := strings.Trim(part.literal, "{}")
+		value, ok := m.nestedMember(fields, path)
+		if !ok && row.Annotated != nil { // The path may name an annotation, as in {_id.$oid}.
+			annotated, _ := membersOf(row.Annotated)
+			value, ok = m.nestedMember(annotated, path)
+		}
+		values[part.column], m.found[part.column] = value, m.found[part.column] || ok
+	}
+	return values
+}
+
+// member returns the member with exactly this name, or else the last in sort order whose folded name is the same.
+func (m *mapping) member(members object, name string) (json.RawMessage, bool) {
+	value, ok := members[name]
+	if ok {
+		return value, true
+	}
+	last, folded := "", m.fold(name)
+	for other := range members {
+		if other > last && m.fold(other) == folded {
+			last, value, ok = other, members[other], true
+		}
+	}
+	return value, ok
+}
+
+// nestedMember is like member, and also follows a path such as address.city.
+func (m *mapping) nestedMember(members object, path string) (json.RawMessage, bool) {
+	name, rest, isPath := strings.Cut(path, ".")
+	if value, ok := m.member(members, path); ok || !isPath {
+		return value, ok
+	}
+	parent, _ := m.member(members, name)
+	members, _ = membersOf(parent) // Other values have no members.
+	return m.nestedMember(members, rest)
 }
 
 // content returns the value of --value, or else an object of all fields.
 func (m *mapping) content(fields, values object) (json.RawMessage, error) {
+	if err := m.convertFields(fields); err != nil {
+		return nil, err
+	}
 	if m.value == nil {
 		return jsonv2.Marshal(fields, jsonv2.Deterministic(true))
 	}
 	column := m.value.onlyColumn()
 	if column == "" {
 		text, err := m.value.expand(values)
-		return quote(text), err
+		return input.Quote(text), err
 	}
-	value, err := m.convert(m.flagByColumn[column], values[column])
+	value, err := m.convert(column, values[column])
 	if err == nil && isMissing(value) {
 		err = fmt.Errorf("the column %q has no value", column)
 	}

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -10,15 +11,22 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
+	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/region/api"
 )
 
 const (
-	classNames   = "profile, prefs, counter, tags, handle, text or stock"
-	maxNameBytes = 256
+	classNames    = "profile, prefs, counter, tags, handle, text or stock"
+	maxNameBytes  = 256
+	maxValueBytes = 64 << 10 // the regions' limit for a profile, or a field of prefs
+	maxTextChars  = 1_000_000
 )
+
+var errTooLarge = errors.New("the value is too large")
 
 // object is a JSON object whose members keep their exact text.
 type object = map[string]json.RawMessage
@@ -41,9 +49,6 @@ type record struct {
 	err        error          // why the row was not imported
 }
 
-// errExpired marks a row that is skipped, because writing it would delete the record.
-var errExpired = errors.New("the expiry has passed")
-
 // contentMember returns the member of an export line that has the content of a class, or "" for an unknown class.
 func contentMember(class client.Class) string {
 	switch class {
@@ -59,14 +64,6 @@ func contentMember(class client.Class) string {
 	return ""
 }
 
-func (r *record) hasExpired() bool {
-	return r.expires != nil && !r.expires.IsZero() && r.expires.Before(time.Now())
-}
-
-func canExpire(class client.Class) bool {
-	return class != client.ClassHandle && class != client.ClassStock
-}
-
 // fromExport fills r from a line of `pangea export`.
 func (r *record) fromExport(line object) error {
 	r.Class, r.Key = client.Class(textOf(line["class"])), textOf(line["key"])
@@ -77,30 +74,26 @@ func (r *record) fromExport(line object) error {
 	if line[member] == nil {
 		return fmt.Errorf("the member %q is missing", member)
 	}
-	return cmp.Or(checkNames("key", r.Key), r.setContent(line[member]), r.setExpiry(textOf(line["expires"])))
+	return cmp.Or(checkNames("key", r.Key), r.setContent(line[member]), r.setExpiry(textOf(line["expires"]), ""))
 }
 
 // setContent decodes and validates the content for the record's class.
-func (r *record) setContent(value json.RawMessage) error {
+func (r *record) setContent(value json.RawMessage) (err error) {
 	switch r.Class {
 	case client.ClassProfile:
-		r.value = value
+		r.value, err = fitValue(value, maxValueBytes)
+		return err
 	case client.ClassPrefs:
-		if json.Unmarshal(value, &r.fields) != nil || r.fields == nil {
-			return fmt.Errorf("prefs must be a JSON object, not %.40s", value)
-		}
-		return checkNames("field name", slices.Sorted(maps.Keys(r.fields))...)
+		return r.setFields(value)
 	case client.ClassTags:
-		var tags []json.RawMessage
-		if value[0] != '[' || json.Unmarshal(value, &tags) != nil {
-			tags = []json.RawMessage{value}
+		if value[0] == '[' {
+			return input.EachMember(value, func(_ string, tag json.RawMessage) error { return r.addTag(tag) })
 		}
-		for _, tag := range tags {
-			r.tags = append(r.tags, textOf(tag))
-		}
-		return checkNames("tag", r.tags...)
+		return r.addTag(value)
 	case client.ClassText:
-		r.text = textOf(value)
+		if r.text = textOf(value); utf8.RuneCountInString(r.text) > maxTextChars {
+			return fmt.Errorf("%w: a text has at most %d characters", errTooLarge, maxTextChars)
+		}
 	case client.ClassHandle:
 		r.text = textOf(value)
 		return checkNames("claimant", r.text)
@@ -113,20 +106,55 @@ func (r *record) setContent(value json.RawMessage) error {
 	return nil
 }
 
-// setExpiry parses an expiry. It refuses durations, which would give another result in each run.
-func (r *record) setExpiry(text string) error {
-	if text = strings.TrimSpace(text); text == "" || strings.EqualFold(text, "never") || text == "infinity" {
-		r.expires = &time.Time{}
-		return nil
+func (r *record) setFields(value json.RawMessage) (err error) {
+	if r.fields, err = membersOf(value); err != nil {
+		return fmt.Errorf("the fields of prefs: %w", err)
 	}
-	at, ok := api.ParseTime(text)
-	switch {
-	case !canExpire(r.Class):
-		return fmt.Errorf("a %s cannot expire", r.Class)
-	case !ok || at.Unix() < 0:
-		return fmt.Errorf("the expiry %.40q must be a time from 1970 on with its zone, such as 2030-01-01T00:00:00Z", text)
+	for _, name := range slices.Sorted(maps.Keys(r.fields)) {
+		if err := checkNames("field name", name); err != nil {
+			return err
+		}
+		if r.fields[name], err = fitValue(r.fields[name], maxValueBytes-len(input.Quote(name))-len("{:}")); err != nil {
+			return fmt.Errorf("the field %.40q: %w", name, err)
+		}
 	}
-	r.expires = new(at.UTC().Truncate(time.Millisecond))
+	return nil
+}
+
+func (r *record) addTag(tag json.RawMessage) error {
+	if isContainer(tag) || isMissing(tag) {
+		return fmt.Errorf("a tag must be a text or a number, not %.40s; name a nested member as in {role.name}", tag)
+	}
+	r.tags = append(r.tags, textOf(tag))
+	return checkNames("tag", r.tags[len(r.tags)-1])
+}
+
+// fitValue returns value in at most limit bytes. If necessary it removes spaces and optional escapes, such as those that
+// an export adds for the sake of terminals.
+func fitValue(value json.RawMessage, limit int) (json.RawMessage, error) {
+	if err := checkRawSize(value); err != nil {
+		return nil, err
+	}
+	shortest, err := jsontext.AppendFormat(nil, []byte(value))
+	if len(value) > limit {
+		value = shortest
+	}
+	if len(value) > limit {
+		return nil, fmt.Errorf("%w: it has %d bytes, and the limit is %d", errTooLarge, len(value), limit)
+	}
+	return value, err
+}
+
+// checkRawSize refuses a value that would be too large even without its spaces and escapes. It precedes all decoding,
+// which takes many times the memory of a value.
+func checkRawSize(value json.RawMessage) error {
+	size := len(value)
+	for _, space := range []byte(" \t\r\n") {
+		size -= bytes.Count(value, []byte{space})
+	}
+	if size > maxValueBytes*len(`\u0000`) {
+		return fmt.Errorf("%w: it has %d bytes, and the limit is %d", errTooLarge, len(value), maxValueBytes)
+	}
 	return nil
 }
 

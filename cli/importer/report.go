@@ -13,6 +13,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
+	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/client"
 )
@@ -21,7 +22,7 @@ import (
 type report struct {
 	stdout, stderr io.Writer
 	progress       *terminal.Progress
-	check          bool
+	check, dryRun  bool
 	inputPath      string
 	rejectsPath    string   // the value of --rejects
 	rejects        *os.File // nil until the first reject
@@ -52,6 +53,10 @@ func rejectOf(r *record) reject {
 	switch {
 	case errors.As(r.err, new(duplicateError)):
 		reason = "duplicate"
+	case errors.Is(r.err, errTooLarge) && len(r.row) > maxChunkBytes:
+		return reject{r.line, "too-large", detail, fmt.Sprintf("%.200s...", r.row)}
+	case errors.Is(r.err, errTooLarge):
+		reason = "too-large"
 	case errors.Is(r.err, errExpired):
 		reason = "still-exists"
 	case errors.Is(r.err, client.ErrTaken):
@@ -87,7 +92,7 @@ func (rp *report) addDifference(r *record) error {
 	if rp.different++; !rp.check {
 		return nil
 	}
-	line := fmt.Sprintf(`{"line":%d,"class":%q,"key":%s,"difference":%s}`, r.line, r.Class, quote(r.Key), quote(r.difference))
+	line := fmt.Sprintf(`{"line":%d,"class":%q,"key":%s,"difference":%s}`, r.line, r.Class, input.Quote(r.Key), input.Quote(r.difference))
 	if rp.progress.End(); terminal.IsTerminal(rp.stdout) {
 		line = fmt.Sprintf("line %d: %s %s: %s", r.line, r.Class, r.Key, r.difference)
 	}
@@ -98,7 +103,10 @@ func (rp *report) addDifference(r *record) error {
 func (rp *report) addReject(r reject) (err error) {
 	rp.reasons[r.Reason] = cmp.Or(rp.reasons[r.Reason], &reasonCount{first: r})
 	rp.reasons[r.Reason].rows++
-	if rp.refused++; rp.rejects == nil {
+	if rp.refused++; rp.dryRun {
+		return nil
+	}
+	if rp.rejects == nil {
 		if rp.rejects, err = rp.createRejects(); err != nil {
 			return fmt.Errorf("%w: name a writable file with --rejects", err)
 		}
@@ -124,17 +132,25 @@ func (rp *report) createRejects() (*os.File, error) {
 	}
 }
 
-// finish prints the summary, and closes the file of rejects.
-func (rp *report) finish(notes []string) error {
-	rp.progress.End()
-	verb, expired := "written", ""
+// totals returns the first line of the summary.
+func (rp *report) totals() string {
+	rows, verb, expired := fmt.Sprint(rp.rows, " ", english.PluralWord(rp.rows, "row", "")), "written", ""
 	if rp.check {
 		verb = "different"
 	}
 	if rp.expired > 0 {
 		expired = fmt.Sprintf(", %d expired", rp.expired)
 	}
-	fmt.Fprintf(rp.stderr, "%d %s: %d %s, %d unchanged, %d refused%s\n", rp.rows, english.PluralWord(rp.rows, "row", ""), rp.different, verb, rp.unchanged, rp.refused, expired)
+	if rp.dryRun {
+		return fmt.Sprintf("Dry run of %s: %d valid, %d refused%s. Nothing was written.", rows, rp.unchanged, rp.refused, expired)
+	}
+	return fmt.Sprintf("%s: %d %s, %d unchanged, %d refused%s", rows, rp.different, verb, rp.unchanged, rp.refused, expired)
+}
+
+// finish prints the summary, and closes the file of rejects.
+func (rp *report) finish(notes []string) error {
+	rp.progress.End()
+	fmt.Fprintln(rp.stderr, rp.totals())
 	for _, reason := range slices.Sorted(maps.Keys(rp.reasons)) {
 		c := rp.reasons[reason]
 		fmt.Fprintln(rp.stderr, terminal.Escape(fmt.Sprintf("  %d %s, first at line %d: %s", c.rows, reason, c.first.Line, c.first.Detail)))

@@ -11,7 +11,7 @@ import (
 // template is a text such as "account:{id}". A doubled brace stands for one brace.
 type template []templatePart
 
-// templatePart is either a literal text or the name of a column.
+// templatePart is a literal text or, if column is set, a name in braces and its folded form.
 type templatePart struct{ literal, column string }
 
 func parseTemplate(text string) (t template, err error) {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
 )
 
@@ -64,20 +65,19 @@ func (w *writer) write(ctx context.Context, r *record, c change) {
 	}
 }
 
-// writePrefs adds a patch to the batch or, if it is too large for a line, sends it in parts. The largest fields go
-// first, so that a field that is too large is refused before anything is written.
+// writePrefs adds a patch to the batch or, if it is too large for a line, sends it in parts.
 func (w *writer) writePrefs(ctx context.Context, r *record, patch object, opts []client.Option) {
 	if len(patch) == 0 { // only removing the last field leaves empty prefs
 		var b client.Batch
-		b.Next(opts...).PatchPrefs(r.Key, object{"_": quote("")})
+		b.Next(opts...).PatchPrefs(r.Key, object{"_": input.Quote("")})
 		b.PatchPrefs(r.Key, object{"_": nil})
 		_, err := w.session.Atomic(ctx, &b)
 		w.setResult(r, err)
 		return
 	}
 	parts, size := []object{{}}, 0
-	for _, name := range slices.SortedFunc(maps.Keys(patch), func(a, b string) int { return len(patch[b]) - len(patch[a]) }) {
-		fieldBytes := len(quote(name)) + len(patch[name]) + len(":null,")
+	for _, name := range slices.Sorted(maps.Keys(patch)) {
+		fieldBytes := len(input.Quote(name)) + len(patch[name]) + len(":null,")
 		if size > 0 && size+fieldBytes > maxLineContent || len(parts[len(parts)-1]) == maxPatchFields {
 			parts, size = append(parts, object{}), 0
 		}
@@ -85,12 +85,12 @@ func (w *writer) writePrefs(ctx context.Context, r *record, patch object, opts [
 		size += fieldBytes
 	}
 	if len(parts) == 1 && size <= maxLineContent {
-		w.line(ctx, r).Next(opts...).PatchPrefs(r.Key, patch)
+		w.line(ctx, r).Next(opts...).PatchPrefs(r.Key, encode(patch))
 		w.bytes += size
 		return
 	}
 	for i := 0; i < len(parts) && r.err == nil; i++ {
-		w.setResult(r, w.session.PatchPrefs(ctx, r.Key, parts[i], opts...))
+		w.setResult(r, w.session.PatchPrefs(ctx, r.Key, encode(parts[i]), opts...))
 	}
 }
 

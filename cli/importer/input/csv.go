@@ -8,26 +8,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"golang.org/x/text/unicode/norm"
 )
 
-const (
-	maxHeaderLine = 50
-	maxCells      = 16384 // as in Excel
-)
+const maxCells = 16384 // as in Excel
 
 var (
-	delimiterLine = regexp.MustCompile(`^"?(?i:sep)=([\t -!#-~])"?[,;\t ]*[\r\n]`)
-	psqlFooter    = regexp.MustCompile(`^\(\d+ rows?\)\s*$`)
-	headerRule    = regexp.MustCompile(`^[-+|: ]*---[-+|: ]*[\r\n]`)
-	textFormula   = regexp.MustCompile(`^="([^"]*)"$`) // Exports for Excel write ="007", so that it keeps the zeros.
-	totalsLabel   = regexp.MustCompile(`^[,;\t ]*((Grand )?Totals?|GRAND TOTAL|TOTALS?|Sum|SUM|Summe|Gesamt):? *[,;\t]`)
+	psqlFooter  = regexp.MustCompile(`^\(\d+ rows?\)\s*$`)
+	textFormula = regexp.MustCompile(`^="([^"]*)"$`) // Exports for Excel write ="007", so that it keeps the zeros.
+	totalsLabel = regexp.MustCompile(`^[,;\t ]*((Grand )?Totals?|GRAND TOTAL|TOTALS?|Sum|SUM|Summe|Gesamt):? *[,;\t]`)
 
 	errQuote = errors.New(`a quoted cell does not end with a quote; close it, and write a quote within it as ""`)
 )
 
-// table reads CSV.
+// table reads CSV, or the text format of COPY.
 type table struct {
 	source
 	delimiter byte
@@ -37,70 +30,11 @@ type table struct {
 	columns   []string // the names that are not empty
 	padded    bool     // A space follows each delimiter of the header, so it is not part of a value either.
 	width     int      // the number of cells of the header or of the first row, whichever has more
-}
+	nulls     []string // Options.Nulls
+	notes     *Notes
 
-// Fold returns the form in which the names of columns are compared: "User ID" and "user-id" become "user_id".
-func Fold(name string) string {
-	return strings.Join(strings.Fields(strings.ReplaceAll(strings.ToLower(norm.NFKC.String(name)), "-", "_")), "_")
-}
-
-func index(columns []string, name string) int {
-	name = Fold(name)
-	return slices.IndexFunc(columns, func(column string) bool { return Fold(column) == name })
-}
-
-// readHeader advances past the header: the first row that has the needed columns, preferring one with several names.
-func (t *table) readHeader(delimiters string, needed []string) error {
-	if match := delimiterLine.FindStringSubmatch(t.unread); match != nil {
-		delimiters = cmp.Or(delimiters, match[1])
-		t.take(lineLength(t.unread))
-	}
-	missing := needed
-	for ahead := t.source; ahead.line <= maxHeaderLine && (len(missing) > 0 || len(t.columns) < 2) && ahead.unread != ""; {
-		for _, delimiter := range []byte(cmp.Or(delimiters, ",;\t|")) {
-			candidate := tableAt(ahead, delimiter)
-			absent := slices.DeleteFunc(slices.Clone(needed), func(name string) bool { return index(candidate.columns, name) >= 0 })
-			if len(absent) < len(missing) || len(absent) == len(missing) && len(candidate.columns) > len(t.columns) {
-				*t, missing = candidate, absent
-			}
-		}
-		ahead.take(lineLength(ahead.unread))
-	}
-	switch {
-	case t.columns == nil, strings.Contains(t.header, "\x00"), t.unread == "" && t.err == nil:
-		return errors.New("the input is not JSON, and has no CSV header in its first 64 KiB; save it as CSV, or set --encoding")
-	case len(missing) > 0:
-		return fmt.Errorf("the header %.200q has no column %q; check the name, or set --delimiter", t.header, missing[0])
-	case headerRule.MatchString(t.unread):
-		return errors.New("the input is a table aligned for reading; write it as CSV, for example with psql --csv")
-	}
-	seen := map[string]bool{}
-	for _, name := range t.columns {
-		if seen[Fold(name)] {
-			return fmt.Errorf("the header has two columns named %q; rename or remove one", name)
-		}
-		seen[Fold(name)] = true
-	}
-	return nil
-}
-
-// tableAt returns the table whose header is the next row of s. It has no columns if that row is malformed.
-func tableAt(s source, delimiter byte) table {
-	t := table{source: s, delimiter: delimiter, headerAt: s.line}
-	_, n, _ := t.split(t.unread)
-	t.header = t.takeRow(n).Raw
-	cells, _, _ := t.split(t.header)
-	for i, cell := range cells {
-		name := strings.TrimSpace(cell.Text)
-		if i == 0 && name == "" && strings.Trim(t.header, `" `+string(delimiter)) != "" { // pandas and R write their index so
-			name = "column_1"
-		}
-		if t.names = append(t.names, name); name != "" {
-			t.columns = append(t.columns, name)
-		}
-	}
-	t.padded = len(cells) > 1 && strings.Count(t.header, string(delimiter)+" ") >= len(cells)-1
-	return t
+	isCopy        bool // The input is in the text format of COPY.
+	mayBeUnquoted bool // No option names the format, and the beginning of the input fits a format in which quotes are text.
 }
 
 func (t *table) nextCells() (Row, error) {
@@ -116,6 +50,9 @@ func (t *table) nextCells() (Row, error) {
 		if n > MaxCSVRow {
 			malformed = fmt.Errorf("a quote is not closed within the limit of %d MiB for a row", MaxCSVRow>>20)
 		}
+		if err := t.checkQuoting(t.unread[:n], malformed); err != nil {
+			return Row{}, err
+		}
 		if malformed != nil { // Only one line is rejected, so that a stray quote does not hide the rows after it.
 			row, err := t.takeLine(MaxCSVRow)
 			row.Err = cmp.Or(row.Err, malformed)
@@ -128,7 +65,7 @@ func (t *table) nextCells() (Row, error) {
 		}
 		if t.isData(row.Raw, cells) {
 			row.Cells, row.Err = t.namedCells(cells)
-			row.Err = cmp.Or(t.checkAmbiguous(row.Raw), row.Err)
+			row.Err = cmp.Or(t.checkTotals(row.Raw), row.Err, t.markNulls(row))
 			return row, nil
 		}
 	}
@@ -146,13 +83,31 @@ func (t *table) isData(raw string, cells []Cell) bool {
 	return raw == `""` || slices.ContainsFunc(cells, func(cell Cell) bool { return strings.TrimSpace(cell.Text) != "" })
 }
 
-// checkAmbiguous refuses a row that probably does not mean what its cells say. Quotes show that it does.
-func (t *table) checkAmbiguous(raw string) error {
-	switch {
-	case len(t.columns) > 1 && t.err == io.EOF && strings.TrimLeft(t.unread, ",; \t\r\n") == "" && totalsLabel.MatchString(raw):
-		return errors.New("the last row looks like a row of totals; remove it or, if it is data, put its first value in quotes")
-	case t.delimiter == '\t' && strings.Contains("\t"+raw+"\t", "\t\\N\t"):
-		return errors.New(`\N is a null in the text format of Postgres and MySQL; dump the table as CSV or, if it is text, put it in quotes`)
+// checkTotals refuses a last row that probably sums up the others. Quotes show that it does not.
+func (t *table) checkTotals(raw string) error {
+	if len(t.columns) > 1 && t.err == io.EOF && strings.TrimLeft(t.unread, ",; \t\r\n") == "" && totalsLabel.MatchString(raw) {
+		remedy := "put its first value in quotes"
+		if t.isCopy {
+			remedy = "add --format copy"
+		}
+		return errors.New("the last row looks like a row of totals; remove it or, if it is data, " + remedy)
+	}
+	return nil
+}
+
+// markNulls makes the cells missing that spell null. If the options name no spelling, it reports the usual ones.
+func (t *table) markNulls(row Row) error {
+	for i, cell := range row.Cells {
+		switch {
+		case cell.quoted:
+		case slices.Contains(t.nulls, cell.Text):
+			row.Cells[i] = Cell{Missing: true}
+		case len(t.nulls) > 0, t.isCopy:
+		case cell.Text == `\N`:
+			return errors.New(`\N is how Postgres and MySQL write null; add --null '\N' or, if it is text, --null ''`)
+		case slices.Contains([]string{"NULL", "null", "#N/A", "NA", "NaN", "None"}, cell.Text):
+			t.notes.Add(cell.Text, "%s was read as text, first in line %d. If it means no value, add --null '%[1]s'.", cell.Text, row.Line)
+		}
 	}
 	return nil
 }
@@ -185,7 +140,7 @@ func (t *table) split(text string) ([]Cell, int, error) {
 		}
 		if strings.HasPrefix(strings.TrimLeft(cell.Text, " "), `"`) {
 			cell.Text, rest, ok = unquote(strings.TrimLeft(rest, " "))
-			n = lengthBefore(rest, t.delimiter)
+			n, cell.quoted = lengthBefore(rest, t.delimiter), true
 			ok = ok && strings.TrimSpace(rest[:n]) == ""
 		} else if strings.HasPrefix(cell.Text, "=") {
 			cell.Text = textFormula.ReplaceAllString(cell.Text, "$1")

@@ -1,13 +1,18 @@
 package input
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"regexp"
 	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
 )
+
+const maxMembers = 1_000_000
 
 var (
 	// documentStart matches the beginning of an array of objects, or of an object that continues on a second line.
@@ -19,8 +24,11 @@ var (
 func (s *source) nextJSONLine() (Row, error) {
 	for s.unread != "" || s.err != io.EOF {
 		row, err := s.takeLine(MaxJSONRow)
-		if err != nil || strings.TrimSpace(row.Raw) != "" {
-			return withObject(row), err
+		if err != nil {
+			return Row{}, err
+		}
+		if strings.TrimSpace(row.Raw) != "" {
+			return withObject(row), nil
 		}
 	}
 	return Row{}, io.EOF
@@ -46,10 +54,38 @@ func JSON(text string) (json.RawMessage, error) {
 	return value, nil
 }
 
+// EachMember calls visit for each member of an object or, with an empty name, for each element of an array. The values
+// are parts of container, not copies. It stops at the first error. It allows duplicate names, because a search for
+// them at every level takes many times the memory of container.
+func EachMember(container json.RawMessage, visit func(name string, value json.RawMessage) error) error {
+	d := jsontext.NewDecoder(bytes.NewBuffer(container), jsontext.AllowDuplicateNames(true))
+	_, err := d.ReadToken()
+	for count := 0; err == nil && d.PeekKind() != '}' && d.PeekKind() != ']'; count++ {
+		if count == maxMembers {
+			return fmt.Errorf("an object or array has more than the limit of %d members", maxMembers)
+		}
+		var name string
+		if container[0] == '{' {
+			token, err := d.ReadToken()
+			if err != nil {
+				return err
+			}
+			name = token.String()
+		}
+		var value []byte
+		if value, err = d.ReadValue(); err == nil {
+			end := int(d.InputOffset())
+			err = visit(name, container[end-len(value):end:end])
+		}
+	}
+	return err
+}
+
 // document reads JSON objects whose ends are found by their braces, because they share or span lines.
 type document struct {
 	*source
 	openArrays int
+	envelope   string // the text before the array of rows, if that array is within an object
 }
 
 func (d *document) nextObject() (Row, error) {
@@ -59,6 +95,9 @@ func (d *document) nextObject() (Row, error) {
 	}
 	between := d.take(n)
 	d.openArrays += strings.Count(between, "[") - strings.Count(between, "]")
+	if d.envelope != "" && d.openArrays <= 0 {
+		return Row{}, d.leaveEnvelope(between)
+	}
 	switch n, err = d.measure(objectLength, MaxJSONRow); {
 	case err != nil:
 		return Row{}, err

@@ -1,20 +1,14 @@
 package input
 
 import (
-	"bufio"
-	"bytes"
-	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"sync/atomic"
+	"time"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 )
 
 const (
@@ -22,102 +16,31 @@ const (
 	byteOrderMark = "\ufeff"
 )
 
-// countingReader counts the bytes that are read through it.
-type countingReader struct {
-	io.Reader
-	count atomic.Int64
-}
-
-func (c *countingReader) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.count.Add(int64(n))
-	return n, err
-}
-
 // source is a window on the decompressed text of the input.
 type source struct {
-	text   io.Reader
+	text   *timedReader
 	unread string // the window
 	line   int    // the line on which the window begins
 	err    error  // what follows the window: nil for more text, io.EOF, or a failure
+	idle   bool   // The last attempt to grow the window timed out, and no ErrIdle has reported that.
 
 	// Both are false while the text has been ASCII and nothing has declared its encoding.
 	isUTF8, isWindows1252 bool
 }
 
-// open detects the compression of in and, unless it is named, the encoding. It fills the window.
-func (s *source) open(in io.Reader, encoding string) error {
-	buffered := bufio.NewReaderSize(in, chunkSize)
-	head, err := buffered.Peek(512)
-	begins := func(magic string) bool { return bytes.HasPrefix(head, []byte(magic)) }
-	if begins("\x1f\x8b") {
-		unzipped, zipErr := gzip.NewReader(buffered)
-		if zipErr != nil {
-			return readError(zipErr)
-		}
-		buffered = bufio.NewReader(unzipped)
-		head, err = buffered.Peek(512)
-	}
-	switch {
-	case err != nil && err != io.EOF:
-		return readError(err)
-	case begins("PK\x03\x04"), begins("\xd0\xcf\x11\xe0"):
-		return errors.New("the input is a workbook (xlsx, xls, ods) or a zip archive; save the sheet as CSV, or unpack the archive")
-	case begins(byteOrderMark):
-		encoding = "utf-8"
-	case encoding == "", begins("\xff\xfe"), begins("\xfe\xff"):
-		encoding = detectUTF16(head)
-	}
-	s.text, s.line, s.isUTF8 = buffered, 1, encoding != ""
-	if encoding != "" {
-		named, err := htmlindex.Get(encoding)
-		if err != nil {
-			return fmt.Errorf("--encoding %q is unknown; use a name such as utf-8, utf-16le, windows-1252 or shift_jis", encoding)
-		}
-		if named != unicode.UTF8 { // Its decoder would replace invalid bytes silently.
-			s.text = transform.NewReader(buffered, named.NewDecoder())
-		}
-	}
-	s.grow()
-	s.unread = strings.TrimLeft(s.unread, byteOrderMark)
-	return nil
-}
-
-// detectUTF16 names the byte order of UTF-16 by its mark or by the zero bytes of ASCII. It returns "" for other text.
-func detectUTF16(head []byte) string {
-	var zeros [2]int
-	for i, b := range head {
-		if b == 0 {
-			zeros[i%2]++
-		}
-	}
-	margin := 1 + len(head)/32
-	switch {
-	case bytes.HasPrefix(head, []byte("\xff\xfe")):
-		return "utf-16le"
-	case bytes.HasPrefix(head, []byte("\xfe\xff")), zeros[0] > zeros[1]+margin:
-		return "utf-16be"
-	case zeros[1] > zeros[0]+margin:
-		return "utf-16le"
-	}
-	return ""
-}
-
-func readError(err error) error {
-	if errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, gzip.ErrChecksum) {
-		return fmt.Errorf("the gzip data is truncated or damaged (%w); copy the file again", err)
-	}
-	return fmt.Errorf("cannot read the input: %w", err)
-}
-
 // grow extends the window in proportion to its size, so that scanning a long row again and again takes linear time.
-func (s *source) grow() {
+func (s *source) grow(wait time.Duration) {
 	more := max(chunkSize, len(s.unread)/2)
 	var window strings.Builder
 	window.Grow(len(s.unread) + more)
 	window.WriteString(s.unread)
-	if _, s.err = io.CopyN(&window, s.text, int64(more)); s.err != nil && s.err != io.EOF {
-		s.err = readError(s.err)
+	switch err := s.text.copyTo(&window, more, wait); err {
+	case nil, io.EOF:
+		s.err, s.idle = err, false
+	case ErrIdle:
+		s.idle = true
+	default:
+		s.err = readError(err)
 	}
 	s.unread = window.String()
 }
@@ -129,10 +52,24 @@ func (s *source) measure(length func(string) int, limit int) (int, error) {
 		switch {
 		case n+1 < len(s.unread), n > limit, s.err == io.EOF: // The window must also hold a CRLF after the piece.
 			return n, nil
+		case n < len(s.unread) && s.unread[n] == '\n':
+			return n, nil
 		case s.err != nil:
 			return 0, s.err
+		case s.idle:
+			s.idle = false
+			return 0, ErrIdle
 		}
-		s.grow()
+		s.grow(idleWait)
+	}
+}
+
+// await is like measure, but waits for an idle input.
+func (s *source) await(length func(string) int, limit int) (int, error) {
+	for {
+		if n, err := s.measure(length, limit); err != ErrIdle {
+			return n, err
+		}
 	}
 }
 
@@ -166,14 +103,17 @@ func (s *source) takeRow(n int) Row {
 // takeLine takes one line as a row. Of a line above limit, it returns only the beginning, with an error in the row.
 func (s *source) takeLine(limit int) (Row, error) {
 	n, err := s.measure(lineLength, limit)
+	if err != nil {
+		return Row{}, err
+	}
 	if n <= limit {
-		return s.takeRow(n), err
+		return s.takeRow(n), nil
 	}
 	row := Row{Line: s.line, Raw: strings.ToValidUTF8(s.unread[:200], "") + "..."}
 	row.Err = fmt.Errorf("the row is longer than the limit of %d MiB", limit>>20)
 	for n > 0 {
 		s.unread = s.unread[n:]
-		n, err = s.measure(lineLength, 0)
+		n, err = s.await(lineLength, 0)
 	}
 	s.take(0)
 	return row, err

@@ -1,55 +1,47 @@
 package input
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
 
-	"golang.org/x/text/unicode/norm"
+	"github.com/go-json-experiment/json/jsontext"
 )
-
-// numberSyntax captures the sign, integer, fraction and exponent, given a thousands separator and a decimal mark.
-const numberSyntax = `^(?:\+|(-))?(\d*|[1-9]\d{0,2}(?:%[1]s\d{2,3})*%[1]s\d{3})(?:%[2]s(\d*))?([eE][-+]?\d+)?$`
 
 var (
-	withDecimalPoint = regexp.MustCompile(fmt.Sprintf(numberSyntax, `[, '’]`, `\.`))
-	withDecimalComma = regexp.MustCompile(fmt.Sprintf(numberSyntax, `[. '’]`, `,`))
-	ungroup          = strings.NewReplacer(",", "", ".", "", " ", "", "'", "", "’", "")
+	// postgresArray captures the content of an array, which its bounds may precede.
+	postgresArray = regexp.MustCompile(`(?s)^(?:\[-?\d+:-?\d+\]=)?\{\s*(.*)\}$`)
+	// postgresElement captures an element with quotes or one without, and the comma after it.
+	postgresElement = regexp.MustCompile(`(?s)^\s*(?:"((?:[^"\\]|\\.)*)"|([^\s"\\{},](?:[^"\\{},]*[^\s"\\{},])?))\s*(,|$)`)
+	backslashEscape = regexp.MustCompile(`(?s)\\(.)`)
 )
 
-// Number converts text to a JSON number without rounding. It accepts thousands separators and both decimal marks.
-// Without Options.Decimal it refuses 1,234 as ambiguous, and also 1.234 in CSV whose delimiter is not a comma.
-func (r *Reader) Number(text string) (json.Number, error) {
-	plain := strings.ReplaceAll(norm.NFKC.String(strings.TrimSpace(text)), "−", "-")
-	if plain != "" && plain[0] != '0' && strings.Trim(plain, "0123456789") == "" {
-		return json.Number(plain), nil
+// Array converts a JSON array, or a one-dimensional array of Postgres, whose elements become strings and nulls.
+func Array(text string) (json.RawMessage, error) {
+	match := postgresArray.FindStringSubmatch(strings.TrimSpace(text))
+	if match == nil {
+		if value, err := JSON(text); err == nil && value[0] == '[' {
+			return value, nil
+		}
+		return nil, notAnArray(text)
 	}
-	var point, comma json.Number
-	if r.decimal != "," {
-		point = parseNumber(withDecimalPoint, plain)
+	out := []byte{'['}
+	for rest, comma := match[1], ""; rest != "" || comma != ""; rest, comma = rest[len(match[0]):], match[3] {
+		if match = postgresElement.FindStringSubmatch(rest); match == nil {
+			return nil, notAnArray(text)
+		}
+		element := Quote(backslashEscape.ReplaceAllString(match[1], "$1") + match[2])
+		if strings.EqualFold(match[2], "null") {
+			element = json.RawMessage("null")
+		}
+		out = append(append(out, comma...), element...)
 	}
-	if r.decimal != "." {
-		comma = parseNumber(withDecimalComma, plain)
-	}
-	switch pointIsUsual := r.IsJSON() || r.delimiter == ','; {
-	case point == "" && comma == "":
-		return "", fmt.Errorf("%.40q is not a number such as -1234%s5", text, cmp.Or(r.decimal, "."))
-	case point == "", comma == "", point == comma, pointIsUsual && strings.Contains(plain, "."):
-		return cmp.Or(point, comma), nil
-	}
-	return "", fmt.Errorf("%.40q is ambiguous; use --decimal . to read it as %s, or --decimal , to read it as %s", text, point, comma)
+	return append(out, ']'), nil
 }
 
-// parseNumber returns "" if text does not have the syntax.
-func parseNumber(syntax *regexp.Regexp, text string) json.Number {
-	match := syntax.FindStringSubmatch(text)
-	if match == nil || match[2]+match[3] == "" {
-		return ""
-	}
-	sign, integer, fraction, exponent := match[1], ungroup.Replace(match[2]), match[3], match[4]
-	return json.Number(sign + cmp.Or(strings.TrimLeft(integer, "0"), "0") + strings.TrimSuffix("."+fraction, ".") + exponent)
+func notAnArray(text string) error {
+	return fmt.Errorf(`%.40q is not an array such as {a,b} or ["a","b"]; export it as JSON, in Postgres with to_json`, text)
 }
 
 // Bool converts the spellings of true and false that Postgres and spreadsheets use, in any letter case.
@@ -61,4 +53,10 @@ func Bool(text string) (bool, error) {
 		return false, nil
 	}
 	return false, fmt.Errorf("%.40q is not a boolean; use true or false, t or f, yes or no, or 1 or 0", text)
+}
+
+// Quote converts text to a JSON string.
+func Quote(text string) json.RawMessage {
+	value, _ := jsontext.AppendQuote(nil, text) // A Reader yields only UTF-8.
+	return value
 }
