@@ -24,6 +24,9 @@
 // not catch up in time, the move is aborted. After an unplanned failover the lost region's vector is not required,
 // because its last entries may be lost too.
 //
+// Planned moves lose no conditional update. A conditional write waits until the earlier writes in other ready regions
+// have ended, and then requires their version vectors too (writes.go).
+//
 // On a loopback address, /console and /router accept only requests whose Host header names this machine, so a web site
 // cannot use DNS rebinding to read them or to drain a region.
 //

@@ -35,6 +35,9 @@ func (f *proxyRequest) forwardResponse(a *response) {
 			out.ResetBody()
 			refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 		}
+		if !whole {
+			f.recordResponseVector(a) // The trailer has been read only now.
+		}
 		a.release()
 		return
 	}

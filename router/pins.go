@@ -85,6 +85,7 @@ func pinnedKeyProblem(prefix, home string) request.Problem {
 
 // restrictToOwnRegion excludes all regions except the router's own, by marking them as tried.
 func (f *proxyRequest) restrictToOwnRegion() {
+	f.ownRegionOnly = true
 	for i, r := range f.table.regions {
 		if r.name != f.cfg.Region {
 			f.triedRegions = append(f.triedRegions, i)

@@ -35,6 +35,10 @@ type proxyRequest struct {
 	servingRegionIndex  int            // the index of the region that responded; -1 for the router itself
 	streaming           bool           // the response body is sent after the handler has returned
 
+	ownRegionOnly        bool        // no region but the router's own may get the request
+	writeGroup           *writeGroup // the group in which the request counts as a write in progress, or nil
+	earlierWritesPending bool        // the write was not sent, because earlier writes in another region took too long
+
 	isChangeFeed    bool   // the request is a GET /changes
 	lastEventID     []byte // the id of the last feed event sent to the client
 	credentials     []byte // the client's Authorization header; kept only for /changes and /ticket
@@ -84,7 +88,7 @@ func (f *proxyRequest) dispatch() {
 	if a := f.tryRegions(); a != nil {
 		f.respond(a)
 	} else {
-		refuse(f.req, f.noRegionRefusal())
+		refuse(f.req, f.notSentRefusal())
 	}
 }
 
@@ -94,6 +98,7 @@ const disconnectCheckThreshold = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *proxyRequest) finish() {
+	f.endWrite()
 	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
 	if took > disconnectCheckThreshold && !f.streaming && httpserver.ClientDisconnected(f.req) {
 		status = 0
@@ -120,6 +125,9 @@ func (f *proxyRequest) tryRegions() *response {
 			f.triedRegions = append(f.triedRegions, t.index)
 			continue
 		}
+		if !f.beginWrite(&t) {
+			return best
+		}
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
@@ -144,8 +152,8 @@ func (f *proxyRequest) tryRegions() *response {
 // Each region checks conditions by itself, so a second one could accept the write although the record has changed.
 func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
 	busy := a.outcome == outcomeUnavailable && a.resp.StatusCode() == fasthttp.StatusServiceUnavailable || a.outcome == outcomeNotSent && f.upstreamOverloaded
-	return busy && !f.readOnly && (f.headerOptions().isConditional() ||
-		f.mayHaveNewerLines() && f.anyBodyLineMatches(func(text []byte) bool { return parseLineOptions(text).isConditional() }))
+	behindClient := a.outcome == outcomeNotCaughtUp && a.minVector == nil
+	return (busy || behindClient) && f.isConditionalWrite()
 }
 
 // minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which

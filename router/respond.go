@@ -36,6 +36,9 @@ func (f *proxyRequest) recordResponseVector(a *response) {
 
 // notSentRefusal returns the error response for a request that no region accepted.
 func (f *proxyRequest) notSentRefusal() refusal {
+	if f.earlierWritesPending {
+		return refusal{503, "busy", "Nothing was done: the condition cannot be checked until earlier writes in another region have ended. Repeat it after Retry-After seconds."}
+	}
 	if f.upstreamOverloaded {
 		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
 	}

@@ -12,6 +12,7 @@ import (
 type sharedState struct {
 	mu                   sync.Mutex
 	vectorsSeenByClients clientSeenVectors
+	pendingWrites        pendingWrites
 	lastRecordedVector   servedVector    // the last version vector recorded, kept to avoid parsing the same vector again
 	drainedRegions       map[string]bool // the names of the drained regions, which new requests avoid if possible
 }

@@ -85,6 +85,7 @@ type destination struct {
 	*region
 	index           int
 	isCurrentRegion bool        // the region is the router's choice for all clients, not a fallback for this request only
+	raisesMinVector bool        // later requests to other regions require the version vector of the response
 	minVector       crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
 }
 
@@ -103,8 +104,8 @@ func (w *regionTable) pickRegion(preferred string, tried []int) (destination, bo
 	if i < 0 {
 		return destination{}, false
 	}
-	r := w.regions[i]
-	return destination{region: r, index: i, isCurrentRegion: i == w.currentIndex, minVector: w.vectorsSeenByClients.requiredFor(r.name)}, true
+	r, current := w.regions[i], i == w.currentIndex
+	return destination{region: r, index: i, isCurrentRegion: current, raisesMinVector: current, minVector: w.vectorsSeenByClients.requiredFor(r.name)}, true
 }
 
 // recordRequest records the time of a client request, and reports whether the router had been idle for longer than
@@ -124,12 +125,12 @@ func (w *regionTable) canSlowHealthChecks(i int) bool {
 	return w.regions[i].ready && w.regions[i].failStreak == 0
 }
 
-// recordServedVector records the version vector of a response from the current region. It must be called before the response is
+// recordServedVector records the version vector of a response, if t.raisesMinVector is set. It must be called before the response is
 // sent, so that the client's next request takes the vector into account.
 func (w *regionTable) recordServedVector(t destination, vector []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if t.isCurrentRegion && t.ready {
+	if t.raisesMinVector && t.ready {
 		w.recordVector(t.name, vector)
 	}
 }
@@ -183,6 +184,7 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 	w.beginOutage(i, now)
 	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.notReadyReason)
 	w.discardVector(r.name)
+	w.pendingWrites.discard(r.name)
 	r.feedUpstream.markUnreachable(true)
 	if v == checkNoResponse {
 		r.upstream.markUnreachable(false)
