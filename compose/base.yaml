@@ -19,7 +19,7 @@ services:
     environment: {PANGEA_NAMED_HOSTS: "true"}
     user: "65532:65532"
     volumes: ["../topology.yaml:/etc/pangea/topology.yaml:ro"]
-    stop_grace_period: 30s
+    stop_grace_period: 35s
 
   postgres:
     extends: {service: part}

@@ -151,6 +151,7 @@ func (n *Node) handOverToRemainingRegions(ctx context.Context, next *topology.To
 	if ctx.Err() != nil {
 		return false
 	}
+	n.HandOverWrites(ctx)
 	n.tracker.BeginLeaving(next.World())
 	n.cfg.Logger.Info("the region accepts no more writes, and ends when the others have its log")
 	if n.tracker.WaitLogsHandedOver(ctx, next.RegionNames()) != nil {

@@ -65,3 +65,11 @@ func (w *regionTable) followRegionDrain(i int, mark string, stopping bool) {
 	}
 	r.drainMark, r.stopping = &mark, stopping
 }
+
+// markStopping begins a planned move away from region i, which has refused a write because it is shutting down.
+func (w *regionTable) markStopping(i int) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.regions[i].stopping = true
+	w.updateCurrentRegion(time.Now())
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/trace"
 )
 
@@ -239,6 +240,10 @@ func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 			r.checkers[a.index].checkNow() // one failed connection among thousands is inconclusive, so run a health check
 		}
 	case outcomeNotReady:
+		if len(a.resp.Header.Peek(api.StoppingHeader)) > 0 {
+			r.table.markStopping(a.index)
+			return
+		}
 		r.table.recordHealthCheck(a.index, checkRefused, "responds with 503: "+errorDetail(a.bufferedBody), begun)
 	case outcomeNotCaughtUp:
 		r.table.abortReroute(a.destination)

@@ -107,3 +107,20 @@ func TestConditions_ASessionThatIsAheadDoesNotChangeTheRegion(t *testing.T) {
 	keepLog(s, "eu", "eu=3")
 	s.problem(s.do("PUT", "/profile/a", "1", "If-Match", `"1"`, minVersionVectorHeader, "eu=3"), 503, "not-caught-up")
 }
+
+func TestMove_AStoppingRegionIsNotLost(t *testing.T) {
+	s := newStage(t, rarelyChecked)
+	keepLog(s, "us", "us=7")
+	target := keepLog(s, "eu", "us=7")
+	s.servedBy(s.send(conditionalWrites()[0]), "us")
+	s.region["us"].set(func(a *actor) {
+		a.handler = func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("X-Stopping", "true")
+			sendProblem(w, 503, "not-ready", "Shutting down.")
+		}
+	})
+	s.servedBy(s.send(conditionalWrites()[0]), "eu")
+	if got := target.lastDemand(); got != "us=7" || s.current() != "eu" {
+		t.Errorf("the write demanded %q and clients are at %s, want us=7 and eu", got, s.current())
+	}
+}

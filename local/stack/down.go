@@ -17,7 +17,7 @@ import (
 )
 
 // stopTimeout is how long a process may take to stop before it is killed.
-const stopTimeout = 20 * time.Second
+const stopTimeout = 35 * time.Second
 
 // Progress messages that Down reports for each process.
 const (

@@ -160,6 +160,7 @@ type API struct {
 	servingCtx        context.Context               // cancelled when the region begins to shut down
 	lastEncodedVector atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
 	drainMark         atomic.Value                  // the string for DrainHeader
+	writes            writeAdmission
 	metrics           *metrics
 	tracer            *trace.Tracer
 	batchSlots        chan struct{} // semaphore that limits concurrent batch commits

@@ -108,9 +108,8 @@ func (c *httpCall) getReadiness() error {
 		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, unreachable)
 	}
 	c.setPinsHeader()
-	if httpserver.ShuttingDown(c.api.servingCtx) {
-		c.req.Response.Header.Set(StoppingHeader, "true")
-		return problemNotReady.withDetail("Try another region: this one is shutting down.")
+	if httpserver.ShuttingDown(c.api.servingCtx) || c.api.writes.stopped.Load() {
+		return c.refuseAsStopping()
 	}
 	stalled := ""
 	if c.api.MergeStallReason != nil {

@@ -36,6 +36,7 @@ type httpCall struct {
 	dbRollbackCountAtStart uint64         // number of database rollbacks before this request read any data
 	currentValueBytes      int            // size of the values that failed conditions have reported so far
 	streaming              bool           // whether the response body is sent after the handler has returned
+	isAdmittedWrite        bool           // whether the call counts as a write in progress
 	cleanup                func()         // called when the call ends; may be nil
 
 	body         []byte // request body, decompressed
@@ -64,6 +65,9 @@ func (a *API) beginCall(req *fasthttp.RequestCtx, start time.Time) *httpCall {
 func (c *httpCall) finish(panicked bool) {
 	if c.cleanup != nil {
 		c.cleanup()
+	}
+	if c.isAdmittedWrite {
+		c.api.writes.inProgress.Add(-1)
 	}
 	c.endTrace()
 	if c.op != nil && c.op.latency != nil {
@@ -111,6 +115,11 @@ func (c *httpCall) checkPreconditionsAndExecute() error {
 	}
 	if err := c.checkReady(); err != nil {
 		return err
+	}
+	if op.kind >= kindBatch {
+		if err := c.admitWrite(); err != nil {
+			return err
+		}
 	}
 	if err := c.parseOptions(op.kind >= kindBatch); err != nil {
 		return err

@@ -11,7 +11,7 @@ const (
 	// DrainHeader is the /readyz response header with the last order to /drain: "true" or "false", and its time. Routers
 	// follow each order once.
 	DrainHeader = "X-Drained"
-	// StoppingHeader marks the 503 response to /readyz of a region that is shutting down, but still serves.
+	// StoppingHeader marks the 503 responses to /readyz and to writes of a region that is shutting down, but still replicates.
 	StoppingHeader = "X-Stopping"
 )
 

@@ -103,6 +103,7 @@ func runNode(ctx context.Context, n *node.Node) error {
 		leaving, cancel := context.WithTimeout(running, leadershipTransferTimeout)
 		defer cancel()
 		n.Resign(leaving)
+		n.HandOverWrites(running)
 		stop()
 	})()
 	return n.RunUntil(context.WithoutCancel(ctx), running)

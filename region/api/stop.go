@@ -1,0 +1,39 @@
+package api
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
+)
+
+// writeAdmission counts the writes in progress, so that a stopping region knows when its last one has ended.
+type writeAdmission struct {
+	stopped    atomic.Bool
+	inProgress atomic.Int64
+}
+
+// StopWrites makes the API refuse all further writes, and waits for those in progress. It returns an error if ctx ends
+// first. Reads are still served.
+func (a *API) StopWrites(ctx context.Context) error {
+	a.writes.stopped.Store(true)
+	return poll.Until(ctx, 5*time.Millisecond, func() (bool, error) { return a.writes.inProgress.Load() == 0, nil })
+}
+
+// admitWrite counts the call as a write in progress until it finishes, or refuses it after StopWrites.
+func (c *httpCall) admitWrite() error {
+	writes := &c.api.writes
+	writes.inProgress.Add(1) // This comes first, so that StopWrites sees the write or the write sees StopWrites.
+	if writes.stopped.Load() {
+		writes.inProgress.Add(-1)
+		return c.refuseAsStopping()
+	}
+	c.isAdmittedWrite = true
+	return nil
+}
+
+func (c *httpCall) refuseAsStopping() error {
+	c.req.Response.Header.Set(StoppingHeader, "true")
+	return problemNotReady.withDetail("Try another region: this one is shutting down.")
+}
