@@ -17,6 +17,7 @@ type Config struct {
 	Region          string // name of this region, which Topology must list
 	Topology        *topology.Topology
 	TopologyReloads *topology.ReloadFeed // delivers reloaded versions of topology.yaml. Defaults to no reloads
+	RequirePeer     bool                 // whether a region with an empty database is not ready until it has caught up with a peer
 
 	DSN          string // connection string of the region's database
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE

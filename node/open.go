@@ -66,6 +66,9 @@ func (n *Node) openWriter() {
 	if guards.ReadinessOff() {
 		n.tracker.AllowServingStaleData()
 	}
+	if n.cfg.RequirePeer {
+		n.tracker.RequirePeer()
+	}
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStreamForRollback
@@ -153,6 +156,7 @@ func (n *Node) openAPI() (err error) {
 		WriteSnapshot: n.sendSnapshot, Status: n.Status, WorldStatus: n.WorldStatus, ErasureStatus: n.eraser.Status, UnfinishedErasures: n.eraser.ListUnfinished, CountErasureMatches: n.eraser.CountMatches,
 		Escrow: stock, StockReleaseRegion: func() string { return n.tracker.View().RegionThatReleasesStock() }, FreezeEscrow: n.freezeStock,
 		MergeStallReason: func() string { return n.tracker.View().WhyMergeStalled() },
+		Alone:            func() bool { return n.tracker.View().Alone() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.localRegion.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)

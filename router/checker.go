@@ -88,12 +88,16 @@ func (p *healthChecker) check(ctx context.Context) (suspect bool) {
 func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
 	limited, cancel := dial.WithLoadTolerantTimeout(ctx, p.timeout)
 	defer cancel()
+	sawWrites := p.table.hasSeenWrites()
 	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.regionIndex].addr)
 	if err != nil {
 		return classifyFailure(err)
 	}
 	stopping := resp.Header.Get(api.StoppingHeader) != ""
 	p.table.followRegionDrain(p.regionIndex, resp.Header.Get(api.DrainHeader), stopping)
+	if p.table.lacksWorldData(p.regionIndex, resp.Header, sawWrites) {
+		return checkRefused, lacksDataReason
+	}
 	if resp.StatusCode == http.StatusOK || stopping {
 		if err := p.refreshPinnedPrefixes(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
 			return classifyFailure(err)

@@ -14,6 +14,7 @@ type sharedState struct {
 	vectorsSeenByClients clientSeenVectors
 	pendingWrites        pendingWrites
 	lastRecordedVector   servedVector    // the last version vector recorded, kept to avoid parsing the same vector again
+	sawWrites            bool            // whether a response or a health check has shown that the world has data
 	drainedRegions       map[string]bool // the names of the drained regions, which new requests avoid if possible
 }
 
@@ -29,6 +30,7 @@ func (m *sharedState) recordVector(region string, vector []byte) {
 	text := string(vector)
 	if v, err := crdt.ParseVector(text); err == nil {
 		m.vectorsSeenByClients.record(region, v)
+		m.sawWrites = m.sawWrites || !(crdt.Vector{}).Covers(v)
 		m.lastRecordedVector = servedVector{region, text}
 	}
 }

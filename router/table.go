@@ -36,6 +36,7 @@ type observedState struct {
 	outage             outage
 	pinnedPrefixes     data.Pins // the region-pinned key prefixes, as reported by this region
 	drainMark          *string   // the last api.DrainHeader; nil until the region has responded
+	lacksData          bool      // the last result of regionTable.lacksWorldData
 	stopping           bool      // the region is shutting down, and is avoided like a drained one
 }
 

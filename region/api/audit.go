@@ -96,6 +96,21 @@ func (c *httpCall) getOpenAPIDocument() error {
 	return nil
 }
 
+// These response headers of /readyz let routers recognize an empty replacement of a region.
+const (
+	// EmptyHeader is "true" if the region has applied no write, and "false" otherwise.
+	EmptyHeader = "X-Empty"
+	// AloneHeader is present while the region's database has yet to catch up with any of its peers.
+	AloneHeader = "X-Alone"
+)
+
+func (c *httpCall) setDataHeaders() {
+	c.req.Response.Header.Set(EmptyHeader, strconv.FormatBool(crdt.Vector{}.Covers(c.api.Positions.Vector())))
+	if c.api.Alone != nil && c.api.Alone() {
+		c.req.Response.Header.Set(AloneHeader, "true")
+	}
+}
+
 // getReadiness serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *httpCall) getReadiness() error {
 	c.setFormatVersionHeader()
@@ -108,6 +123,7 @@ func (c *httpCall) getReadiness() error {
 		return problemNotReady.withDetail("Try another region, or this one later: %s (unreachable peers: %v).", reason, unreachable)
 	}
 	c.setPinsHeader()
+	c.setDataHeaders()
 	if httpserver.ShuttingDown(c.api.servingCtx) || c.api.writes.stopped.Load() {
 		return c.refuseAsStopping()
 	}

@@ -1871,6 +1871,8 @@ paths:
           description: The region serves.
           headers:
             X-Drained: {description: 'The last order to /drain, if any: true or false, and its time.', schema: {type: string}}
+            X-Empty: {description: 'Whether the region has applied no write: true or false.', schema: {type: string}}
+            X-Alone: {description: 'Present while the database has yet to catch up with any peer.', schema: {type: string}}
             X-Pins: {description: 'A hash of the pins in /world, if there are any.', schema: {type: string}}
             X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}

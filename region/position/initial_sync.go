@@ -64,3 +64,6 @@ func (v View) CaughtUpWithReadyPeer() bool {
 func (v View) CaughtUpSinceOpen() bool {
 	return len(v.peers) == 0 || v.initialSync.catchUpWithSyncedPeer.done
 }
+
+// Alone reports whether the region has peers, and its new or restored database has yet to catch up with any of them.
+func (v View) Alone() bool { return !v.InitialSyncDone() && !v.CaughtUpWithReadyPeer() }

@@ -27,6 +27,13 @@ func (t *Tracker) AllowServingStaleData() {
 	t.dataRecovery.AllowStale = true
 }
 
+// RequirePeer keeps a region that has peers from serving an empty database until it has caught up with one of them.
+func (t *Tracker) RequirePeer() {
+	t.lockForUpdate()
+	defer t.mu.Unlock()
+	t.dataRecovery.RequirePeer = true
+}
+
 // Readiness evaluates whether the region may serve clients now (I13).
 func (t *Tracker) Readiness() Readiness {
 	t.lockForUpdate()

@@ -249,3 +249,30 @@ func TestReadiness_WithoutTheGuardStaleIsReady(t *testing.T) {
 		wantUnready(t, tracker, "it is not the newest copy")
 	})
 }
+
+func TestReadiness_RequirePeerHoldsBackOnlyAnEmptyRegionWithPeers(t *testing.T) {
+	for name, c := range map[string]struct {
+		peers       []string
+		first, then uint64 // how many entries of eu the database has at the start, and later
+		want        bool
+	}{
+		"empty":                 {peers: []string{"eu"}},
+		"partly caught up":      {peers: []string{"eu"}, then: 1},
+		"restarted with data":   {peers: []string{"eu"}, first: 1, then: 1, want: true},
+		"a world of one region": {want: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			tracker := track("us", 0, c.peers...)
+			tracker.RequirePeer()
+			tracker.RecordCommit(has(us, 0, crdt.Vector{eu: c.first}))
+			for range 60 {
+				tracker.Readiness()
+				time.Sleep(time.Second)
+				tracker.RecordCommit(has(us, 0, crdt.Vector{eu: c.then}))
+			}
+			if got := tracker.Readiness(); got.Ready != c.want {
+				t.Errorf("%s: got %+v, want ready to be %t", name, got, c.want)
+			}
+		})
+	}
+}

@@ -28,6 +28,8 @@ type DataMachine struct {
 	// AllowStale lets the region serve without catching up with its peers first, for experiments. The region still does
 	// not serve a database that was rolled back.
 	AllowStale bool
+	// RequirePeer keeps a region that began empty from serving until it has caught up with a peer, however long that takes.
+	RequirePeer bool
 
 	// ReportRound numbers the region's requests for status reports. Peers repeat the number in their reports, which
 	// distinguishes fresh reports from those queued while this process was paused. A timestamp could not do that,
@@ -44,6 +46,7 @@ type DataMachine struct {
 	staleReason   string
 	catchUpTarget crdt.Vector // positions to apply before serving; set once from the peers' reports, so that new writes cannot move it
 	caughtUp      bool        // whether the region has caught up with its peers since it last became stale
+	beganEmpty    bool        // whether the database was empty, and the region has been alone since
 	snapshotDonor string      // the peer whose snapshot is being installed, or ""
 }
 
@@ -112,10 +115,14 @@ func (d *DataMachine) checkReadiness(in DataInput) (State, string) {
 // catchUp returns how far a stale region has caught up. The region first waits for its peers' status reports, then
 // applies entries up to the reported positions, and is then ready.
 func (d *DataMachine) catchUp(in DataInput) (State, string) {
-	if d.catchUpTarget == nil {
-		if d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now) {
-			return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.PeersYetToAcknowledge, ", ")
-		}
+	d.beganEmpty = in.Alone && (d.beganEmpty || in.DatabaseEmpty)
+	switch {
+	case d.catchUpTarget == nil && d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now):
+		return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.PeersYetToAcknowledge, ", ")
+	case d.RequirePeer && d.beganEmpty && !in.AnyPeerResponds:
+		d.catchUpTarget = nil
+		return AwaitingPeers, "the database began empty, and no peer is reachable; only a region without --require-peer starts a new world alone"
+	case d.catchUpTarget == nil:
 		d.catchUpTarget = in.CatchUpTarget()
 	}
 	if backlog := in.DescribeBacklog(d.catchUpTarget); backlog != "" {

@@ -38,6 +38,8 @@ type DataInput struct {
 	RollbackSuspicion     region.RollbackSuspicion
 	DatabaseEmpty         bool     // whether the database is new: it has no entries from peers or from earlier epochs
 	PeerMissing           bool     // A registered peer is unreachable, or has not reported yet.
+	Alone                 bool     // The region has peers, and its database has yet to catch up with any of them.
+	AnyPeerResponds       bool     // A reachable peer has responded to the latest request for status reports.
 	PeersYetToAcknowledge []string // the peers that have not responded to the latest request for status reports
 	Gap                   LogGap
 

@@ -35,6 +35,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "clock", Usage: "source of timestamps: hlc, or wall to show the writes lost to clock skew (default: as in topology.yaml, or hlc)"},
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
 			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs"},
+			&cli.BoolFlag{Name: "require-peer", Usage: "with an empty database, serve nothing before catching up with another region, if the world has one"},
 			program.ShutdownDelayFlag(),
 			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running region whether it serves, and exit"},
@@ -75,7 +76,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
-		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), Logger: log,
+		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), RequirePeer: c.Bool("require-peer"), Logger: log,
 	}
 	if err := checkPlaintextExposure(ctx, cfg, dataDir); err != nil {
 		return err
