@@ -197,7 +197,8 @@ func buildFailbackReport(findings []*FailbackResult, rate float64) *report.Recor
 		f.HistoryCheck.AddConsistencyRows(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.BacklogOverTime, 200), func(p trend.Point) (x, y float64) { return p.AtSeconds, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumCheckCounts("counters", "tags", "registers").NumChecked)
+		checked := f.HistoryCheck.SumCheckCounts("counters", "tags", "registers")
+		r.AcknowledgedWrites += uint64(checked.NumChecked - checked.NumUnknownOutcome)
 		f.addAssertions(r.AssertionGroup("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}

@@ -132,7 +132,8 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 		back.Curves = append(back.Curves, report.NumberedCurve(f.Fault+" serves", f.Rounds, recoverySeconds), report.NumberedCurve(f.Fault+" whole", f.Rounds, convergenceSeconds))
 		gone.Curves = append(gone.Curves, report.NumberedCurve(f.Fault, f.Rounds, oldestLostMillis))
 		f.HistoryCheck.AddConsistencyRows(&properties, f.Fault)
-		r.AcknowledgedWrites += uint64(f.HistoryCheck.SumCheckCounts("counters", "tags", "registers").NumChecked)
+		checked := f.HistoryCheck.SumCheckCounts("counters", "tags", "registers")
+		r.AcknowledgedWrites += uint64(checked.NumChecked - checked.NumUnknownOutcome)
 		f.addAssertions(r.AssertionGroup(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, properties, rounds}, []report.Chart{back, gone}

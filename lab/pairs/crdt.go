@@ -63,7 +63,7 @@ func buildCRDTReport(f *ConflictResults) *report.Record {
 	}
 	classes := outcomeTable("", "class")
 	for _, o := range f.ByClass {
-		r.AcknowledgedWrites += o.writeCount()
+		r.AcknowledgedWrites += o.acknowledgedWrites()
 		classes.Add(o.Config.Class, o.tableCells())
 		o.addAssertions(r.AssertionGroup(o.Config.Class.String() + ": ").ForDataClass(o.Config.Class))
 	}

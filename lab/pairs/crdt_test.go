@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/gen/conflict"
+	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/tests/kit/reporttest"
 )
@@ -62,5 +63,15 @@ func TestCRDT_ShowsTheDifference(t *testing.T) {
 		if last := points[len(points)-1]; last.X != 200 || last.Y != want {
 			t.Errorf("%s ends at %v, want %v lost of 200", r.Charts[0].Curves[i].Name, last, want)
 		}
+	}
+}
+
+func TestCRDT_CountsOnlyAcknowledgedWrites(t *testing.T) {
+	f := kept()
+	all, profiles := buildCRDTReport(f).AcknowledgedWrites, f.ByClass[0]
+	profiles.Verdicts[0].Outcome = [2]measure.Outcome{measure.Refused, measure.Unavailable}
+	profiles.Verdicts[1].Outcome[1], profiles.UnknownOutcomeWrites = measure.Unknown, 1
+	if got := buildCRDTReport(f).AcknowledgedWrites; got != all-3 {
+		t.Errorf("%d of %d writes count as acknowledged, want all but 3", got, all)
 	}
 }

@@ -136,7 +136,7 @@ func buildLWWReport(results []Scenario) *report.Record {
 	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
 	for i, s := range results {
 		o := s.ByClass[0]
-		r.AcknowledgedWrites += o.writeCount()
+		r.AcknowledgedWrites += o.acknowledgedWrites()
 		t.Add(s.Name, o.tableCells())
 		of := r.AssertionGroup(s.Name + ": ")
 		o.addAssertions(of)

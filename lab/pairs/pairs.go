@@ -18,6 +18,7 @@ import (
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
+	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/parallel"
 	"github.com/pangea-db/pangea/internal/progress"
@@ -86,8 +87,17 @@ func sendWithoutFault(send func()) error {
 	return nil
 }
 
-// writeCount returns the number of writes sent, excluding those with an unknown outcome.
-func (o DataClassOutcome) writeCount() uint64 { return uint64(2*o.PairCount - o.UnknownOutcomeWrites) }
+// acknowledgedWrites returns the number of writes that succeeded.
+func (o DataClassOutcome) acknowledgedWrites() (n uint64) {
+	for i := range o.Verdicts {
+		for _, outcome := range o.Verdicts[i].Outcome {
+			if outcome == measure.OK {
+				n++
+			}
+		}
+	}
+	return n
+}
 
 // outcomeTable returns an empty table with the given leading columns, followed by those of DataClassOutcome.tableCells.
 func outcomeTable(caption string, columns ...string) report.Table {

@@ -155,7 +155,7 @@ func buildPartitionReport(results []*PartitionResult, relayAfter time.Duration) 
 		relay := report.OnOff(f.RelayEnabled)
 		times.Add(relay, f.Duration, f.Backlog[0], f.Backlog[1], f.formatBacklogAge(), report.Seconds(f.ConvergenceTime))
 		for _, o := range f.ByClass {
-			r.AcknowledgedWrites += o.writeCount()
+			r.AcknowledgedWrites += o.acknowledgedWrites()
 			classes.Add(relay, o.Config.Class, o.tableCells())
 			o.addAssertions(r.AssertionGroup(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).ForDataClass(o.Config.Class))
 		}
