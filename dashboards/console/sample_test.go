@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"github.com/pangea-db/pangea/crdt"
 )
 
 // TestSamples_AreNotAveragedOverAGap: after a pause, or a restart, rates begin anew.
@@ -75,5 +77,16 @@ func TestComparer_WaitsOnlyForRespondingRegions(t *testing.T) {
 	got := c.compare(context.Background(), digestComparison{}, []bool{false, false}, false)
 	if got.took != 0 || got.convergence.Verdict != VerdictUnknown {
 		t.Errorf("nobody responds: got %v after %v, want unknown after no time", got.convergence.Verdict, got.took)
+	}
+}
+
+// Only a write that was replaced or removed on purpose is not lost.
+func TestSample_CountsEveryVerdictOfALostWrite(t *testing.T) {
+	for _, v := range crdt.Verdicts() {
+		text := "# TYPE pangea_verdicts_total counter\npangea_verdicts_total{verdict=\"" + v.String() + "\"} 1\n"
+		s, err := parseMetricsSample(time.Now(), strings.NewReader(text))
+		if lost := v != crdt.Superseded && v != crdt.Removed; err != nil || (s.lostWrites == 1) != lost {
+			t.Errorf("%s counts as %v lost writes (%v)", v, s.lostWrites, err)
+		}
 	}
 }

@@ -76,11 +76,13 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 		defer cancel()
 		tx.Rollback(ctx)
 	}()
+	var counts []state.LedgerDelta // The metrics get these only after the commit.
 	err = state.Join(w.cfg.Region,
 		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat(), Now: w.tracker.View().MedianClockTime()},
 		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinnedRows(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		installBatchRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.activeErasures)
+			counts = append(counts, state.LedgerDelta{EventCounts: account.EventCounts})
 			w.detectLostEscrowAccounts(rows)
 			return tx.WriteRows(ctx, rows, account)
 		})
@@ -90,7 +92,13 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 	if err := w.installUnappliedEntries(ctx, tx, theirs); err != nil {
 		return err
 	}
-	return tx.Commit(ctx, logs, max(w.session.Head().MaxPurgedStamp, theirs.Header.StampFloor))
+	if err := tx.Commit(ctx, logs, max(w.session.Head().MaxPurgedStamp, theirs.Header.StampFloor)); err != nil {
+		return err
+	}
+	for i := range counts {
+		w.metrics.countLedgerDelta(&counts[i])
+	}
+	return nil
 }
 
 // logProgressAfterInstall returns the progress of each log after the snapshot is installed.
