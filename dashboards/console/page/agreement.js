@@ -22,7 +22,7 @@ export class Agreement {
     if (agreement.at === this.shown) return
     this.shown = agreement.at
     const skipped = agreement.verdict === 'behind' && (!agreement.compared || agreement.skipped)
-    text(find('#agreement .answer'), skipped ? '… They are too far apart, or too runAction, to be compared in every class.' : sentences[agreement.verdict])
+    text(find('#agreement .answer'), skipped ? '… They are too far apart, or too busy, to be compared in every class.' : sentences[agreement.verdict])
     find('#agreement .answer').dataset.verdict = agreement.verdict
     text(find('#agreement .note'), agreement.digests.length > 1 && !skipped ? describeCoverage(agreement) : '')
     const classes = [...new Set(agreement.digests.flatMap(d => Object.keys(d.classes)))].sort()
