@@ -10,6 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
@@ -71,7 +72,8 @@ func markedEntries(t *testing.T, w *regiontest.World, name, table string) int64 
 // When an erasure is done, neither the entries, the catalog nor Postgres's statistics have the person (I17).
 func TestIndex_ErasureLeavesNothing(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: hasty})
+	own := files{}
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { own.change(c); hasty(c) }})
 	for _, person := range [][2]string{{"person/4/", mark}, {"person/42/", "other"}} {
 		w.OK(t, "us", "POST", "/batch", fmt.Sprintf(`{"op":"profile.put","key":"%[1]sother","value":{"name":%[2]q}}
 			{"op":"prefs.patch","key":"%[1]sother","value":{"name":%[2]q}}
@@ -83,8 +85,9 @@ func TestIndex_ErasureLeavesNothing(t *testing.T) {
 	w.WaitConverged(t)
 	indexes := []string{"profile", "prefs", "tags", "counter"}
 	for _, name := range w.RegionNames() {
-		w.ReloadTopology(t, name, withIndexes(t, w.Config(name).Topology,
-			"profile: {class: profile, by: [name]}", "prefs: {class: prefs, by: [name]}", "tags: {class: tags}", "counter: {class: counter}"))
+		own[name] = withIndexes(t, w.Config(name).Topology,
+			"profile: {class: profile, by: [name]}", "prefs: {class: prefs, by: [name]}", "tags: {class: tags}", "counter: {class: counter}")
+		w.ReloadTopology(t, name, own[name])
 		waitIndexes(t, w, name, len(indexes))
 		for _, index := range indexes {
 			table := indexTableOf(t, w, name, index)
@@ -95,7 +98,11 @@ func TestIndex_ErasureLeavesNothing(t *testing.T) {
 		}
 	}
 
-	waitErasure(t, w, "us", erase(t, w, "us", `{"prefixes":["person/4/"]}`), "status", "done")
+	endDump := leaveUnfinishedBuild(t, w, "us", "person/4/other")
+	erasure := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
+	waitErasureBlockedByIndex(t, w, "us", erasure)
+	endDump()
+	waitErasure(t, w, "us", erasure, "status", "done")
 	for _, name := range w.RegionNames() {
 		for _, index := range indexes {
 			if n := markedEntries(t, w, name, indexTableOf(t, w, name, index)); n > 0 {

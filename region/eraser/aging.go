@@ -107,8 +107,8 @@ func (k retainedData) describeBlockingData(view position.View, e store.Erasure) 
 			return "rows of released handles, until every region has applied the release"
 		}
 	}
-	if k.HasStaleIndex {
-		return "index entries, until their stale index has been dropped"
+	if k.HasStaleOrUnfinishedIndex {
+		return "keys in a stale or unfinished index, until it has been dropped or built"
 	}
 	return ""
 }

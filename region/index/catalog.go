@@ -66,9 +66,10 @@ func (c Catalog) Invalidated() Catalog {
 	return c
 }
 
-// HasStale reports whether any index may hold the values of rows that no longer exist.
-func (c Catalog) HasStale() bool {
-	return slices.ContainsFunc(c, func(s Stored) bool { return s.Stale })
+// HasStaleOrUnfinished reports whether any index may hold data of rows that no longer exist. A stale index has it in its
+// entries, and an unfinished one in Build.Last.
+func (c Catalog) HasStaleOrUnfinished() bool {
+	return slices.ContainsFunc(c, func(s Stored) bool { return s.Stale || !s.Build.Done })
 }
 
 // Find returns the current index for d. Its ID is 0 if it has not been created.

@@ -105,16 +105,16 @@ func (s *Store) EraseConflicts(ctx context.Context, erasureIDs []string, spans r
 // OldestUnerasableRows gives the age of rows that an erasure cannot look up by key. They may contain erased data, so
 // the erasure must wait until they are purged.
 type OldestUnerasableRows struct {
-	OldestIdempotencyKeyAt time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
-	HasStaleIndex          bool        // whether a stale secondary index has yet to be dropped
-	OldestHandleTombstones crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
+	OldestIdempotencyKeyAt    time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
+	HasStaleOrUnfinishedIndex bool        // whether a secondary index has yet to be built, or to be dropped as stale
+	OldestHandleTombstones    crdt.Vector // per log, the sequence number of the oldest remaining tombstone of a handle (unique name)
 }
 
 // OldestUnerasableRows looks up the oldest rows that may still contain erased data: idempotency keys, and tombstones of
 // released handles (unique names).
 func (s *Store) OldestUnerasableRows(ctx context.Context) (l OldestUnerasableRows, err error) {
 	var at *time.Time
-	l.HasStaleIndex = s.Indexes().HasStale()
+	l.HasStaleOrUnfinishedIndex = s.Indexes().HasStaleOrUnfinished()
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
 		l.OldestHandleTombstones, err = readVector(ctx, s.pool, "select origin, min(seq) from handle where "+whereHandleReleased+" group by origin")
 	}

@@ -222,7 +222,7 @@ func (w *pair) erase(p, _ *party) {
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.KeyRanges(), 1000)
 	released, errReleased := p.store.ReleasedHandles(ctx, "B", 2)
 	left, errLeft := p.store.OldestUnerasableRows(ctx)
-	w.logf("stale index %t", left.HasStaleIndex)
+	w.logf("stale index %t", left.HasStaleOrUnfinishedIndex)
 	known, errKnown := p.store.Erasure(ctx, id)
 	open, errOpen := p.store.Erasures(ctx, region.StageDeleting, store.Erasure{}, 10)
 	w.logf("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.OldestHandleTombstones, known.Erasure, len(open),

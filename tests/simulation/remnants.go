@@ -87,7 +87,7 @@ func erasureCoversConflict(spans region.ErasureRanges, c state.Conflict) bool {
 }
 
 // OldestUnerasableRows returns the leftovers that may still hold erased personal data. In the simulation, only tombstones of
-// released handles and stale indexes can.
+// released handles and stale or unfinished indexes can.
 func (d *simStore) OldestUnerasableRows(ctx context.Context) (store.OldestUnerasableRows, error) {
 	released, err := d.ReleasedHandles(ctx, "", 1<<30)
 	first := crdt.Vector{}
@@ -96,7 +96,7 @@ func (d *simStore) OldestUnerasableRows(ctx context.Context) (store.OldestUneras
 			first[r.Origin] = r.Seq
 		}
 	}
-	return store.OldestUnerasableRows{OldestHandleTombstones: first, HasStaleIndex: d.Indexes().HasStale()}, err
+	return store.OldestUnerasableRows{OldestHandleTombstones: first, HasStaleOrUnfinishedIndex: d.Indexes().HasStaleOrUnfinished()}, err
 }
 
 // ReleasedHandles implements gc.Store.

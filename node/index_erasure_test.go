@@ -1,0 +1,36 @@
+package node_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
+)
+
+// leaveUnfinishedBuild restarts a region with one more index, which was removed from topology.yaml when its build had
+// reached key. A dump keeps the index from being dropped until endDump is called.
+func leaveUnfinishedBuild(t *testing.T, w *regiontest.World, name, key string) (endDump func()) {
+	t.Helper()
+	w.Stop(t, name)
+	w.Exec(t, name, w.DatabaseName(name), "create table index_entries_999999 (like "+indexTableOf(t, w, name, "profile")+" including all)")
+	w.Exec(t, name, w.DatabaseName(name), `update index_catalog set indexes = indexes::jsonb ||
+		((indexes::jsonb->0) || '{"id":999999,"name":"removed","prefix":"person/","build":{"last":{"key":"`+key+`"},"rows":1}}')`)
+	endDump = w.LockTableForReading(t, name, "index_entries_999999")
+	w.Start(t, name)
+	w.WaitConverged(t)
+	return endDump
+}
+
+func waitErasureBlockedByIndex(t *testing.T, w *regiontest.World, name, path string) {
+	t.Helper()
+	regiontest.Eventually(t, 2*regiontest.Timeout, func() string {
+		a := w.OK(t, name, "GET", path, "")
+		if a.Field("status") == "done" {
+			t.Fatal("the erasure is done, although the position of a build has the person's key")
+		}
+		if !strings.Contains(a.Field("detail"), "index") {
+			return a.Body
+		}
+		return ""
+	})
+}
