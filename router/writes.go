@@ -44,6 +44,7 @@ func (p *pendingWrites) end(own *writeGroup) {
 // discard removes the writes of a failed region, whose responses may never come.
 func (p *pendingWrites) discard(region string) {
 	p.remove(func(g *writeGroup) bool { return g.region == region || g.count == 0 })
+	*p = append(*p, &writeGroup{done: make(chan struct{})}) // A group that is waited for must not become the last again.
 }
 
 func (p *pendingWrites) last() *writeGroup { return (*p)[len(*p)-1] }
