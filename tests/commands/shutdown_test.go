@@ -109,6 +109,10 @@ func TestShutdown_ClientsSeeNoError(t *testing.T) {
 	must(s.Kill("region-us"))
 	client.CloseIdleConnections()
 	must(probe.Get(ctx, "http://"+eu.Router+"/counter/a")) // A stopping region serves if no other does.
+	until(func() bool {                                    // A write would have an unknown outcome until the router has given us up.
+		_, status, _ := request.Request{Method: "GET", Path: "/router/status"}.Send(ctx, client, "http://"+eu.Router)
+		return strings.Contains(string(status), `"current":"eu"`)
+	})
 	beginDelay(router, eu.Router)
 	until(func() bool { return write().Close })
 }
