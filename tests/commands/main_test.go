@@ -30,6 +30,11 @@ func run(ctx context.Context, out io.Writer, root string, args ...string) error 
 // startWorld runs `pangea up` for the regions us and eu, and removes them at the end of the test.
 func startWorld(t *testing.T, out io.Writer) (string, *stack.Stack) {
 	root := stacktest.RootDirWithPrograms(t, "us", "eu")
+	return root, startWorldIn(t, out, root)
+}
+
+// startWorldIn is like startWorld, for the topology.yaml in root.
+func startWorldIn(t *testing.T, out io.Writer, root string) *stack.Stack {
 	t.Cleanup(func() {
 		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
 			t.Error(err)
@@ -42,5 +47,5 @@ func startWorld(t *testing.T, out io.Writer) (string, *stack.Stack) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return root, s
+	return s
 }
