@@ -23,3 +23,8 @@ func TestPlanned_TwentyDrainsAndRollingRestartsLoseNoUpdate(t *testing.T) {
 	}
 	m.check()
 }
+
+func (m *maintenance) restart(name string) {
+	m.terminate(name)
+	m.startAfterExit(name)
+}

@@ -23,7 +23,17 @@ func TestPlanned_DrainAndRestartLoseNoUpdate(t *testing.T) {
 	t.Parallel()
 	m := startMaintenance(t, "us", "eu")
 	m.whileDrained(func() {})
-	m.restart("us")
+
+	resume := m.blockMerges("eu")
+	m.awaitUpdatesBy("us")
+	before := m.refused.Load()
+	m.terminate("us")
+	m.until(func() bool { return m.refused.Load() > before || !m.stack.Alive("region-us") })
+	if !m.stack.Alive("region-us") {
+		t.Error("us has exited, although eu lacks its last writes")
+	}
+	resume()
+	m.startAfterExit("us")
 	m.check()
 }
 
@@ -35,6 +45,7 @@ type maintenance struct {
 	stack        *stack.Stack
 	client       *http.Client
 	stopClients  func()
+	refused      atomic.Int64 // the number of updates that got 503
 
 	mu                    sync.Mutex
 	acknowledged, unknown [4]int         // the number of updates of each profile, by their outcome
@@ -90,7 +101,9 @@ func (m *maintenance) increment(key int, inBatch bool) {
 	case resp.StatusCode == 200:
 		m.acknowledged[key]++
 		m.servedBy[resp.Header.Get("X-Served-By")]++
-	case resp.StatusCode != 412 && resp.StatusCode != 503:
+	case resp.StatusCode == 503:
+		m.refused.Add(1)
+	case resp.StatusCode != 412:
 		m.t.Errorf("an update got %s", body)
 	}
 }
@@ -133,13 +146,28 @@ func (m *maintenance) whileDrained(work func()) {
 	m.awaitUpdatesBy("us")
 }
 
-// restart stops a region with SIGTERM, and starts it once others have served the clients.
-func (m *maintenance) restart(name string) {
+// blockMerges keeps a region from writing profiles until resume is called.
+func (m *maintenance) blockMerges(name string) (resume func()) {
+	db, err := m.stack.OpenDatabase(name)
+	m.must(err)
+	m.t.Cleanup(func() { _ = db.Close() })
+	tx, err := db.BeginTx(m.t.Context(), nil)
+	m.must(err)
+	_, err = tx.Exec("lock table profile in share mode")
+	m.must(err)
+	return func() { m.must(tx.Rollback()) }
+}
+
+func (m *maintenance) terminate(name string) {
 	pids, err := m.stack.Pids()
 	if err != nil || pids["region-"+name] <= 0 {
 		m.t.Fatalf("%s has no process: %v", name, err)
 	}
 	m.must(syscall.Kill(pids["region-"+name], syscall.SIGTERM))
+}
+
+// startAfterExit starts a region once it has exited, and others have served the clients.
+func (m *maintenance) startAfterExit(name string) {
 	m.until(func() bool { return !m.stack.Alive("region-" + name) })
 	m.awaitUpdatesBy(m.stack.Topology().Peers(name)...)
 	m.must(m.stack.Start(m.t.Context(), "region-"+name))
