@@ -16,6 +16,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/cli/importer/input"
+	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/client"
 )
 
@@ -73,6 +74,9 @@ func (r *record) fromExport(line object) error {
 	}
 	if line[member] == nil {
 		return fmt.Errorf("the member %q is missing", member)
+	}
+	if string(line["unescape"]) == "true" {
+		line[member] = terminal.Unescape(line[member])
 	}
 	return cmp.Or(checkNames("key", r.Key), r.setContent(line[member]), r.setExpiry(textOf(line["expires"]), ""))
 }

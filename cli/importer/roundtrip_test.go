@@ -82,11 +82,12 @@ func (e *interruptedExport) Write(p []byte) (int, error) {
 	return len(p), err
 }
 
-// readRecord returns the content and the expiry of a record. Numbers keep their text.
+// readRecord returns the content and the expiry of a record. A value keeps its exact text.
 func readRecord(t *testing.T, w *regiontest.World, path string) []any {
 	response := w.Do(t, "us", "GET", path, "")
 	r := decode([]byte(response.Body)).(map[string]any)
-	return []any{response.Status, r["expires"], response.Header.Get("X-Expires"), r["value"], r["tags"], r["text"], r["claimant"], r["left"]}
+	members, _ := membersOf([]byte(response.Body))
+	return []any{response.Status, r["expires"], response.Header.Get("X-Expires"), string(members["value"]), r["tags"], r["text"], r["claimant"], r["left"]}
 }
 
 // generator writes random records through the API.
@@ -155,6 +156,8 @@ func (g *generator) writeRecordsAtLimits() {
 		}
 		g.write("POST", "text", "/splice", `{"insert":`+text(maxLineText)+"}")
 	}
+	g.write("PUT", "profile", "", `"\u200f"`)
+	g.write("PUT", "profile", "", "\"\u200f"+`\\u200f\u00e9\u001b"`)
 	nested := strings.Repeat("[", 63) + strings.Repeat("]", 63)
 	g.write("PUT", "profile", "", "["+nested+"]")
 	g.write("PATCH", "prefs", "", `{"a":`+nested+"}")

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -75,11 +76,13 @@ type recordLine struct {
 	Left     *int64          `json:"left,omitempty"`
 	Frozen   int64           `json:"frozen,omitempty"`
 	Expires  time.Time       `json:"expires,omitzero"`
+	Unescape bool            `json:"unescape,omitempty"` // Value is printed with escapes that the stored value does not have.
 }
 
 // printItem prints a record. If brief is set, a table shows only the beginning of a long value.
 func (o *output) printItem(class client.Class, item client.Item, brief bool) error {
-	line := recordLine{client.Ref{Class: class, Key: item.Key}, item.Value, item.Tags, item.Text, item.Claimant, nil, item.Frozen, item.Expires}
+	unescape := bytes.ContainsFunc(item.Value, terminal.NeedsEscape)
+	line := recordLine{client.Ref{Class: class, Key: item.Key}, item.Value, item.Tags, item.Text, item.Claimant, nil, item.Frozen, item.Expires, unescape}
 	value, expires := cmp.Or(string(item.Value), item.Text, item.Claimant), "never"
 	switch class {
 	case client.ClassStock:

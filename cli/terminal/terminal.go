@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -31,13 +33,31 @@ func Escape(text string) string {
 	var escaped strings.Builder
 	escaped.Grow(len(text))
 	for _, r := range text {
-		if unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+		if NeedsEscape(r) {
 			fmt.Fprintf(&escaped, `\u%04x`, r)
 		} else {
 			escaped.WriteRune(r)
 		}
 	}
 	return escaped.String()
+}
+
+// NeedsEscape reports whether Escape replaces r with \uXXXX.
+func NeedsEscape(r rune) bool {
+	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+// jsonEscape also matches an escaped backslash, so that the text after one is not taken for an escape.
+var jsonEscape = regexp.MustCompile(`\\(\\|u[\da-f]{4})`)
+
+// Unescape reverses Escape in a JSON value. It keeps the escapes that JSON requires.
+func Unescape(value []byte) []byte {
+	return jsonEscape.ReplaceAllFunc(value, func(escape []byte) []byte {
+		if r, _, _, err := strconv.UnquoteChar(string(escape), '"'); err == nil && r > ' ' && NeedsEscape(r) {
+			return []byte(string(r))
+		}
+		return escape
+	})
 }
 
 // Command gives c the connection flags, escapes its errors, and makes it exit with status 130 after Ctrl-C and
