@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -41,23 +42,37 @@ func FuzzReader(f *testing.F) {
 	})
 }
 
-// FuzzFormats writes a text and a number in each format, and checks that they are read unchanged.
+// FuzzFormats writes a text and a number in one of the formats, and checks that they are read unchanged.
 func FuzzFormats(f *testing.F) {
+	const formats = 17
 	for i, text := range []string{"a", `\N`, "\"x\r\n\t\\", `"}],{"$oid":`, "NULL", " é,\u2028", `\.`} {
-		f.Add(text, int64(i-3)*617_000)
-	}
-	f.Fuzz(func(t *testing.T, text string, n int64) {
-		if text == "" || !utf8.ValidString(text) {
-			return
+		for format := range uint8(formats) {
+			f.Add(format, text, int64(i-3)*617_000)
 		}
-		checkTables(t, text)
-		checkJSON(t, string(Quote(text)), n)
-		checkNumber(t, n)
-		array, err := Array(`{a,"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(text) + `",NULL}`)
-		if string(array) != `["a",`+string(Quote(text))+`,null]` {
-			t.Fatalf("an array with %q became %s, %v", text, array, err)
+	}
+	// Each reader allocates its buffers. On a heap as small as this one, every few runs would start a collection.
+	defer debug.SetGCPercent(debug.SetGCPercent(1000))
+	f.Fuzz(func(t *testing.T, format uint8, text string, n int64) {
+		switch format %= formats; {
+		case text == "", !utf8.ValidString(text):
+		case format < 12:
+			checkJSON(t, format, string(Quote(text)), n)
+		case format < 15:
+			checkCSV(t, format-12, text)
+		case format == 15:
+			checkCopy(t, text)
+		default:
+			checkNumber(t, n)
+			checkArray(t, text)
 		}
 	})
+}
+
+func checkArray(t *testing.T, text string) {
+	array, err := Array(`{a,"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(text) + `",NULL}`)
+	if string(array) != `["a",`+string(Quote(text))+`,null]` {
+		t.Fatalf("an array with %q became %s, %v", text, array, err)
+	}
 }
 
 func checkFile(t *testing.T, file string, options Options, want string) {
@@ -68,25 +83,33 @@ func checkFile(t *testing.T, file string, options Options, want string) {
 	}
 }
 
-func checkTables(t *testing.T, text string) {
-	var file strings.Builder
-	csv.NewWriter(&file).WriteAll([][]string{{"id", "a"}, {"1", text}})
-	for _, file := range []string{file.String(), zipped(file.String()), utf16(byteOrderMark+file.String(), unicode.BigEndian)} {
-		checkFile(t, file, Options{Nulls: []string{""}}, "2:1|"+text)
+// checkCSV checks one of three variants: plain, gzip and UTF-16.
+func checkCSV(t *testing.T, variant uint8, text string) {
+	var plain strings.Builder
+	csv.NewWriter(&plain).WriteAll([][]string{{"id", "a"}, {"1", text}})
+	file := plain.String()
+	switch variant {
+	case 1:
+		file = zipped(file)
+	case 2:
+		file = utf16(byteOrderMark+file, unicode.BigEndian)
 	}
+	checkFile(t, file, Options{Nulls: []string{""}}, "2:1|"+text)
+}
+
+func checkCopy(t *testing.T, text string) {
 	escaped := strings.NewReplacer(`\`, `\\`, "\b", `\b`, "\f", `\f`, "\n", `\n`, "\r", `\r`, "\t", `\t`, "\v", `\v`).Replace(text)
 	checkFile(t, "id\ta\n1\t\\N\n2\t"+escaped+"\n", Options{}, "2:1|NULL 3:2|"+text)
 }
 
-func checkJSON(t *testing.T, text string, n int64) {
-	plain := fmt.Sprintf(`{"id":%s,"a":[%d,{%[1]s:null,"":true}]}`, text, n)
-	mongo := fmt.Sprintf(`{"id":{"$oid":%s},"a":[{"$numberLong":"%d"},{%[1]s:null,"":true}]}`, text, n)
-	dynamo := fmt.Sprintf(`{"id":{"S":%s},"a":{"L":[{"N":"%d"},{"M":{%[1]s:{"NULL":true},"":{"BOOL":true}}}]}}`, text, n)
-	for _, row := range []string{plain, mongo, dynamo, `{"Item":` + dynamo + `}`} {
-		for _, layout := range []string{"%s\n%[1]s", "[%s,\r\n%[1]s]", "{\"users\":[%s,\n%[1]s],\"next\":%s}"} {
-			checkFile(t, fmt.Sprintf(layout, row, text), Options{}, "1:"+plain+" 2:"+plain)
-		}
-	}
+// checkJSON checks one of twelve variants: four kinds of rows in three layouts.
+func checkJSON(t *testing.T, variant uint8, text string, n int64) {
+	plain := fmt.Sprintf(`{"id":%s,"_id":[%d,{%[1]s:null,"":true}]}`, text, n)
+	mongo := fmt.Sprintf(`{"id":{"$oid":%s},"_id":[{"$numberLong":"%d"},{%[1]s:null,"":true}]}`, text, n)
+	dynamo := fmt.Sprintf(`{"id":{"S":%s},"_id":{"L":[{"N":"%d"},{"M":{%[1]s:{"NULL":true},"":{"BOOL":true}}}]}}`, text, n)
+	row := []string{plain, mongo, dynamo, `{"Item":` + dynamo + `}`}[variant%4]
+	layout := []string{"%s\n%[1]s", "[%s,\r\n%[1]s]", "{\"users\":[%s,\n%[1]s],\"next\":%s}"}[variant/4]
+	checkFile(t, fmt.Sprintf(layout, row, text), Options{}, "1:"+plain+" 2:"+plain)
 }
 
 // checkNumber writes n with each thousands separator, in a column in which another cell shows the decimal mark.

@@ -20,7 +20,7 @@ var hasFirstRow = regexp.MustCompile(`\}\r?\n|\S.*\n\s*\S.*\n`)
 
 // open detects the compression of in and, unless it is named, the encoding. It fills the window.
 func (s *source) open(in io.Reader, encoding string) error {
-	buffered := bufio.NewReaderSize(in, chunkSize)
+	buffered := bufio.NewReader(in)
 	head, err := peek(buffered)
 	if bytes.HasPrefix(head, []byte("\x1f\x8b")) {
 		unzipped, zipErr := gzip.NewReader(buffered)
