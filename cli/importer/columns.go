@@ -17,8 +17,10 @@ import (
 var (
 	// arrayText matches a cell that looks like an array of Postgres, JSON or Python.
 	arrayText = regexp.MustCompile(`(?s)^\s*((\[-?\d+:-?\d+\]=)?\{.*\}|\[\s*(["'\d\[{-].*)?\])\s*$`)
-	// bracketedWord matches an array of one element that could also be text, such as a GUID in braces.
+	// bracketedWord matches an array of one element that could also be text.
 	bracketedWord = regexp.MustCompile(`^\s*[\[{][^,"']+[\]}]\s*$`)
+	// windowsGUID matches an id in braces. In an array, Postgres writes a UUID in lower case.
+	windowsGUID = regexp.MustCompile(`^\{[\dA-F]{8}(-[\dA-F]{4}){3}-[\dA-F]{12}\}$`)
 )
 
 // decideColumns decides from a sample of rows which decimal mark each column of numbers has, and whether a column of
@@ -27,7 +29,7 @@ func (m *mapping) decideColumns(sample []input.Row) error {
 	texts := map[string][]string{}
 	for _, row := range sample {
 		if fields, err := m.fieldsOf(row); err == nil {
-			for column, value := range m.valuesOf(row, fields) {
+			for column, value := range m.valuesOf(fields) {
 				if len(value) > len(`""`) && value[0] == '"' {
 					texts[column] = append(texts[column], textOf(value))
 				}
@@ -63,7 +65,7 @@ func (m *mapping) decideTags(column string, texts []string) error {
 		return !slices.ContainsFunc(texts, func(text string) bool { return !form.MatchString(text) })
 	}
 	switch {
-	case texts == nil, m.flagByColumn[column] != "", !allMatch(arrayText):
+	case m.flagByColumn[column] != "", !allMatch(arrayText), !slices.ContainsFunc(texts, isArray):
 	case allMatch(bracketedWord):
 		return fmt.Errorf("%.40q may be one tag or an array of tags; add --text %s or --array %[2]s", texts[0], column)
 	default:
@@ -71,6 +73,12 @@ func (m *mapping) decideTags(column string, texts []string) error {
 		m.reader.Notes().Add("array "+column, "The column %q was read as arrays of tags. If each value is one tag, add --text %[1]s.", column)
 	}
 	return nil
+}
+
+// isArray reports whether text is a valid array, or a list of Python, which is refused later.
+func isArray(text string) bool {
+	_, err := input.Array(text)
+	return err == nil && !windowsGUID.MatchString(text) || strings.HasPrefix(text, "['")
 }
 
 func (m *mapping) noteRenamedColumns() {

@@ -23,14 +23,14 @@ func flags() []cli.Flag {
 		&cli.StringSliceFlag{Name: "bool", Usage: "`COLUMNS` that have true or false"},
 		&cli.StringSliceFlag{Name: "json", Usage: "`COLUMNS` that have JSON"},
 		&cli.StringSliceFlag{Name: "array", Usage: "`COLUMNS` that have arrays of Postgres or JSON"},
-		&cli.StringSliceFlag{Name: "text", Usage: "`COLUMNS` that have text, even if it looks like an array, a null or a rounded number"},
+		&cli.StringSliceFlag{Name: "text", Usage: "`COLUMNS` that have text, even if it looks like an array or a rounded number"},
 		&cli.StringSliceFlag{Name: "ignore", Usage: "`COLUMNS` that do not become fields"},
 		&cli.BoolFlag{Name: "keep-names", Usage: `do not turn a column such as "First Name" into the field first_name`},
 		&cli.BoolFlag{Name: "merge", Usage: "keep the fields of prefs that the input does not name, instead of removing them"},
 		&cli.BoolFlag{Name: "dry-run", Usage: "only print the first 10 records as they would be stored; needs no region"},
 		&cli.BoolFlag{Name: "check", Usage: "only list the differences, and exit with 1 if there are any"},
 		&cli.BoolFlag{Name: "restock", Usage: "raise a stock even if it has sales"},
-		&cli.BoolFlag{Name: "keep-going", Usage: "continue even if the first 1,000 rows are all bad, or all lack the member of --expires"},
+		&cli.BoolFlag{Name: "keep-going", Usage: "continue even if the first rows are all bad, or all lack the member of --expires"},
 		&cli.StringFlag{Name: "rejects", Usage: "`FILE` for the refused rows", DefaultText: "INPUT.rejects.ndjson"},
 		&cli.StringFlag{Name: "format", Usage: "`FORMAT`: csv, copy (the text format of COPY), or json (keeps the type annotations of MongoDB and DynamoDB)", DefaultText: "detected"},
 		&cli.StringFlag{Name: "rows", Usage: "`PATH` of the array of rows in a JSON object, such as data.users", DefaultText: "detected"},
@@ -46,7 +46,7 @@ func flags() []cli.Flag {
 func inputOptions(c *cli.Command, m *mapping) input.Options {
 	options := input.Options{
 		Columns: m.columns(), Format: strings.ToLower(c.String("format")), Rows: c.String("rows"), Nulls: c.StringSlice("null"),
-		Delimiter: c.String("delimiter"), Encoding: c.String("encoding"), Decimal: c.String("decimal"),
+		Delimiter: c.String("delimiter"), Encoding: c.String("encoding"), Decimal: c.String("decimal"), IsUnused: m.isUnused,
 	}
 	if m.class == "" { // The values of an export are stored as they are.
 		options.Format = "json"

@@ -13,8 +13,8 @@ import (
 var (
 	// roundedNumber matches a long number as spreadsheets, R and SQLite shorten it.
 	roundedNumber = regexp.MustCompile(`^\d([.,]\d+)?[eE]\+\d\d$`)
-	// missingValue matches the nulls of SQL and the errors of spreadsheets.
-	missingValue = regexp.MustCompile(`^(NULL|#N/A|#REF!|#VALUE!|#NAME\?|#DIV/0!)$`)
+	// sheetError matches the errors of spreadsheets.
+	sheetError = regexp.MustCompile(`^(#N/A|#REF!|#VALUE!|#NAME\?|#DIV/0!)$`)
 	// decoratedID matches an integer as pandas writes it in a column with gaps, and an id in the CSV of mongoexport.
 	decoratedID = regexp.MustCompile(`^(\d+[.,]0+|ObjectI[dD]\(.*\))$`)
 )
@@ -40,7 +40,7 @@ func (m *mapping) checkIdentifier(column string, value json.RawMessage) error {
 		return fmt.Errorf("which is not a single value; name a nested member as in {%s.id}", column)
 	case roundedNumber.MatchString(text):
 		return errors.New("which looks as if a spreadsheet has rounded it; save the column with all digits")
-	case missingValue.MatchString(text):
+	case sheetError.MatchString(text):
 		return errors.New("which means no value")
 	case decoratedID.MatchString(text):
 		m.reader.Notes().Add("id "+column, "The column %q has ids such as %.40s, which were used as they are written.", column, text)

@@ -47,6 +47,13 @@ func (m *mapping) columns() []string {
 	return append(slices.Concat(m.key, m.value, m.expires).columns(), slices.Sorted(maps.Keys(m.flagByColumn))...)
 }
 
+// isUnused reports whether the values of a column of CSV have no effect on the records.
+func (m *mapping) isUnused(column string) bool {
+	column = m.fold(column)
+	isField := m.value == nil && m.flagByColumn[column] != "ignore"
+	return !isField && !slices.Contains(slices.Concat(m.key, m.value, m.expires).columns(), column)
+}
+
 // isAbsent reports whether there were rows, and none of them had column.
 func (m *mapping) isAbsent(column string) bool { return len(m.found) > 0 && !m.found[column] }
 
@@ -69,7 +76,7 @@ func (m *mapping) fill(r *record, row input.Row) error {
 	if r.Class = m.class; r.Class == "" {
 		return m.fillFromExport(r, fields)
 	}
-	values := m.valuesOf(row, fields)
+	values := m.valuesOf(fields)
 	if r.Key, err = m.key.expand(values); err != nil {
 		return err
 	}
@@ -129,8 +136,8 @@ func (m *mapping) fieldName(column string) string {
 	return column
 }
 
-// valuesOf returns the values of the columns that the flags name, by their folded names.
-func (m *mapping) valuesOf(row input.Row, fields object) object {
+// valuesOf returns the values of the columns that the flags name, by their folded names. It updates m.found.
+func (m *mapping) valuesOf(fields object) object {
 	values := object{}
 	for column := range m.flagByColumn {
 		value, ok := m.member(fields, column)
@@ -140,12 +147,7 @@ func (m *mapping) valuesOf(row input.Row, fields object) object {
 		if part.column == "" {
 			continue
 		}
-		path := strings.Trim(part.literal, "{}")
-		value, ok := m.nestedMember(fields, path)
-		if !ok && row.Annotated != nil { // The path may name an annotation, as in {_id.$oid}.
-			annotated, _ := membersOf(row.Annotated)
-			value, ok = m.nestedMember(annotated, path)
-		}
+		value, ok := m.nestedMember(fields, strings.Trim(part.literal, "{}"))
 		values[part.column], m.found[part.column] = value, m.found[part.column] || ok
 	}
 	return values
@@ -172,7 +174,10 @@ func (m *mapping) nestedMember(members object, path string) (json.RawMessage, bo
 	if value, ok := m.member(members, path); ok || !isPath {
 		return value, ok
 	}
-	parent, _ := m.member(members, name)
+	parent, ok := m.member(members, name)
+	if strings.HasPrefix(rest, "$") && !isContainer(parent) { // The reader has removed the annotation of {_id.$oid}.
+		return parent, ok
+	}
 	members, _ = membersOf(parent) // Other values have no members.
 	return m.nestedMember(members, rest)
 }

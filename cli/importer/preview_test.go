@@ -42,7 +42,7 @@ func TestImport_GivesAColumnOneDecimalMark(t *testing.T) {
 		{"id,a,b\n1,2.000,2.000\n2,1.250.000,0.5\n", "", 0, `{"a":2000,"b":2.000}`},
 		{"id;a;b\n1;1.299;1,299\n2;12,5;12,5\n", "", 0, `{"a":1299,"b":1.299}`},
 		{"id,a,b\n1,2.000,\n", "", 0, `If "2.000" means 2000, add --decimal ,`},
-		{"id;a;b\n1;1.5;\n2;1,5;\n", "", 1, "name the decimal mark"},
+		{"id;a;b\n1;1.5;\n2;1,5;\n3;1.500;\n", "", 1, "name the decimal mark"},
 	})
 }
 
@@ -50,7 +50,7 @@ func TestImport_ConvertsOrRefusesValues(t *testing.T) {
 	checkDryRuns(t, "--class prefs --key {id} --ignore id", []dryRun{
 		{`[{"id":1,"a":1,"b":0}]`, "--bool a,b", 0, `{"a":true,"b":false}`},
 		{`{"id":1,"a":2}`, "--bool a", 1, "not a boolean"},
-		{`{"id":1,"a":{"$numberDecimal":"1.5"}}`, "--number a", 0, `{"a":1.5}`},
+		{`{"_id":null,"id":1,"a":{"$numberDecimal":"1.5"}}`, "--number a", 0, `{"a":1.5}`},
 		{`{"id":1,"a":{"$numberDecimal":"1.5"}}`, "--number a --format json", 1, "not a number"},
 		{"id,a\n1,\"{x,y}\"\n", "--array a", 0, `{"a":["x","y"]}`},
 		{"id,a\n1,\"{x,y}\"\n", "", 0, "For arrays add --array"},
@@ -74,15 +74,15 @@ func TestImport_ReadsArraysAsTags(t *testing.T) {
 		{"id;a\n1;{x}\n", "--text a", 0, `"tags":["{x}"]`},
 		{"id;a\n1;x\n2;{x,y}\n", "", 0, "was read as text"},
 		{"id;a\n1;['x']\n", "", 1, "export it as JSON"},
-		{`{"id":1,"a":[{"$oid":"x"}]}`, "", 0, `"tags":["x"]`},
+		{`{"_id":1,"id":1,"a":[{"$oid":"x"}]}`, "", 0, `"tags":["x"]`},
 		{`{"id":1,"a":[{"b":"x"}]}`, "", 1, "a tag must be"},
 	})
 }
 
 func TestImport_ChecksThePartsOfKeys(t *testing.T) {
 	checkDryRuns(t, "--class prefs --key", []dryRun{
-		{"id\nNULL\n#N/A\n1e+05\n1E+15\n1.0e+15\n", "{id}", 1, "5 refused"},
-		{"id\nNULL\n", "{id} --text id", 0, `"key":"NULL"`},
+		{"id\n#REF!\n#N/A\n1e+05\n1E+15\n1.0e+15\n", "{id}", 1, "5 refused"},
+		{"id\n1E+15\n", "{id} --text id", 0, `"key":"1E+15"`},
 		{"id\n42.0\n", "{id}", 0, "ids such as 42.0"},
 		{`{"_id":{"$oid":"65a"}}`, "{_id}/{_id.$oid}", 0, `"key":"65a/65a"`},
 		{`{"a":{"b":1}}`, "{a}", 1, "name a nested member"},

@@ -7,8 +7,12 @@ import (
 	"github.com/pangea-db/pangea/cli/importer/input"
 )
 
-// maxLeadingBadRows is the number of bad rows after which an import stops if it has had no other row.
-const maxLeadingBadRows = 1000
+const (
+	// maxLeadingBadRows is the number of bad rows after which an import stops if it has had no other row.
+	maxLeadingBadRows = 1000
+	// These limit the rows that are held back until one has the member of --expires.
+	maxHeldRows, maxHeldBytes = 250_000, 32 << 20
+)
 
 // recordReader reads the input as records. It decides the form of each column from a sample of the first rows, before it
 // returns any of them.
@@ -28,7 +32,7 @@ func newRecordReader(m *mapping, keepGoing bool) (rr *recordReader, err error) {
 		return nil, err
 	}
 	for _, column := range m.expires.columns() {
-		if m.isAbsent(column) && !keepGoing {
+		if !keepGoing && !rr.findMember(column) {
 			return nil, fmt.Errorf("no row up to line %d has the member %q of --expires; check its name or, "+
 				"if these rows never expire, add --keep-going", rr.sample[len(rr.sample)-1].Line, column)
 		}
@@ -46,6 +50,23 @@ func (rr *recordReader) readSample() {
 			rr.sampleErr = err
 		}
 	}
+}
+
+// findMember extends the sample until a row has column. It returns false if there are rows, and none has it.
+func (rr *recordReader) findMember(column string) bool {
+	m := rr.mapping
+	for bytes := 0; m.isAbsent(column); {
+		if len(rr.sample) >= maxHeldRows || bytes >= maxHeldBytes || rr.sampleErr != nil && rr.sampleErr != input.ErrIdle {
+			return false
+		}
+		var row input.Row
+		if row, rr.sampleErr = m.reader.Next(); rr.sampleErr == nil {
+			rr.sample, bytes = append(rr.sample, row), bytes+len(row.Raw)
+			fields, _ := m.fieldsOf(row) // A bad row is reported when it is imported.
+			m.valuesOf(fields)
+		}
+	}
+	return true
 }
 
 func (rr *recordReader) nextRow() (row input.Row, err error) {

@@ -36,6 +36,7 @@ func (a *annotatedRows) next() (Row, error) {
 	if err != nil || row.Err != nil {
 		return row, err
 	}
+	noteCopiedJSON(row, a.notes)
 	if !a.decided {
 		item, err := fromDynamoItem(row.Object)
 		a.decided, a.isDynamoDB = true, err == nil && string(item) != "{}"
@@ -43,14 +44,24 @@ func (a *annotatedRows) next() (Row, error) {
 	const note = "Values of %s were read as plain JSON. To keep them as they are, add --format json."
 	if a.isDynamoDB {
 		a.notes.Add("format", note, `DynamoDB such as {"S":…}`)
-		row.Annotated = row.Object
 		row.Object, row.Err = fromDynamoItem(row.Object)
-	} else if mongoAnnotation.Match(row.Object) {
+	} else if isFromMongo(row.Object) {
 		a.notes.Add("format", note, `MongoDB such as {"$oid":…}`)
-		row.Annotated = row.Object
 		row.Object, row.Err = convertMembers(row.Object, 0, fromMongo)
 	}
 	return row, nil
+}
+
+// isFromMongo reports whether a row has annotations, and the member _id, which mongoexport always writes.
+func isFromMongo(row json.RawMessage) (hasID bool) {
+	if bytes.IndexByte(row, '$') < 0 || !mongoAnnotation.Match(row) {
+		return false
+	}
+	err := EachMember(row, func(name string, _ json.RawMessage) error {
+		hasID = hasID || name == "_id"
+		return nil
+	})
+	return hasID && err == nil
 }
 
 // convertMembers returns a compact copy of an object or array, in which convert has replaced each value.
@@ -93,7 +104,9 @@ func fromMongo(value json.RawMessage, depth int) (json.RawMessage, error) {
 	}
 	switch name, inner := onlyMember(value); name {
 	case "$oid", "$uuid":
-		return inner, nil
+		if inner[0] == '"' {
+			return inner, nil
+		}
 	case "$numberInt", "$numberLong", "$numberDouble", "$numberDecimal":
 		if number, err := unquoteNumber(inner, depth); err == nil {
 			return number, nil
@@ -102,7 +115,9 @@ func fromMongo(value json.RawMessage, depth int) (json.RawMessage, error) {
 		if ms, err := strconv.ParseInt(string(inner), 10, 64); err == nil {
 			return Quote(time.UnixMilli(ms).UTC().Format(time.RFC3339Nano)), nil
 		}
-		return inner, nil
+		if inner[0] == '"' {
+			return inner, nil
+		}
 	case "$binary":
 		if id, err := base64.StdEncoding.DecodeString(mongoUUID.ReplaceAllString(string(inner), "$1")); err == nil && len(id) == 16 {
 			return Quote(uuid.UUID(id).String()), nil

@@ -14,6 +14,11 @@ var (
 	// copyEscape matches the escapes that COPY FROM reads, and copyOutput the lines that COPY TO can write.
 	copyEscape = regexp.MustCompile(`\\([0-7]{1,3}|x[[:xdigit:]]{1,2}|.)`)
 	copyOutput = regexp.MustCompile(`^(?:(?:\\N|(?:[^\\\t]|\\[\\bfnrtv])*)(?:\t|$))*$`)
+	// doubledEscape matches an escape of JSON as COPY writes it.
+	doubledEscape = regexp.MustCompile(`\\\\([nrt\\]|u[[:xdigit:]]{4})`)
+	// literalBackslash matches lines in which a backslash is probably text: after a drive, a server or a domain of
+	// Windows, in JSON, or before a letter that would make it a rare control character.
+	literalBackslash = regexp.MustCompile(`(\b[A-Za-z]:|(^|\t)"?(\\\\[\w.-]+|[A-Z]{2,}|\.\.?|[{\[][^\t\\]*))\\[nt]|[^\\]\\[bfrv]\w`)
 )
 
 // detectQuoting decides from the lines in the window whether a table is CSV. Two other formats look like it, and do not
@@ -48,25 +53,43 @@ func (t *table) fitsUnquoted(line string) bool {
 	return strings.Count(line, "\t") == len(t.names)-1 && (!strings.Contains(line, `\`) || copyOutput.MatchString(line))
 }
 
-// checkQuoting handles a row that has another meaning if the input is not CSV. It returns an error if a wrong guess
-// would garble escapes or join rows, and adds a note if it would only drop quotes or an empty text.
+// checkQuoting handles a row that has another meaning if the input is not CSV. It returns an error if reading it as CSV
+// would probably garble escapes or join rows, and otherwise adds a note.
 func (t *table) checkQuoting(raw string, malformed error) error {
-	if !t.mayBeUnquoted {
+	if !t.mayBeUnquoted || raw == "" {
 		return nil
 	}
-	line, d := raw[:lineLength(raw)], string(t.delimiter)
-	remedy := "if it is in the text format of COPY, add --format copy"
+	if malformed != nil {
+		raw = raw[:lineLength(raw)]
+	}
+	for line := range strings.SplitSeq(raw, "\n") {
+		if !t.fitsUnquoted(line) {
+			t.mayBeUnquoted = false
+			return nil
+		}
+	}
+	d, remedy := string(t.delimiter), "if it is in the text format of COPY, add --format copy"
 	if d == "|" {
 		remedy = "if it is a list of psql or sqlite3, export it again as CSV"
 	}
-	switch {
-	case !t.fitsUnquoted(line):
-	case line != raw && malformed == nil, d != "|" && strings.Contains(line, `\`):
+	switch hasEscapes := d != "|" && strings.Contains(raw, `\`); {
+	case strings.Contains(raw, "\n"), hasEscapes && !t.notes.Has("backslash") && !literalBackslash.MatchString(raw):
 		return fmt.Errorf("line %d has quotes or backslashes whose meaning depends on the format of the input: %s; otherwise add --format csv", t.line, remedy)
-	case strings.Contains(d+line, d+`"`), d == "\t" && strings.Contains(d+line+d, d+d):
+	case hasEscapes:
+		t.notes.Add("backslash", "The input was read as CSV, which keeps backslashes, first in line %d; %s.", t.line, remedy)
+	case t.notes.Has("format"):
+	case strings.Contains(d+raw, d+`"`), d == "\t" && strings.Contains(d+raw+d, d+d):
 		t.notes.Add("format", "The input was read as CSV, which drops quotes and empty cells, first in line %d; %s.", t.line, remedy)
 	}
 	return nil
+}
+
+// noteCopiedJSON adds a note if a JSON row looks as if COPY had doubled the backslashes of its escapes.
+func noteCopiedJSON(row Row, notes *Notes) {
+	if strings.Contains(row.Raw, `\\`) && !notes.Has("backslash") && doubledEscape.MatchString(row.Raw) &&
+		!strings.Contains(strings.ReplaceAll(row.Raw, `\\`, ""), `\`) {
+		notes.Add("backslash", "Line %d has doubled backslashes. If COPY wrote this JSON, its texts are garbled: export it with psql -At instead.", row.Line)
+	}
 }
 
 // nextCopyRow reads a row in the text format of COPY.
@@ -113,6 +136,9 @@ func splitCopyRow(line string, delimiter byte) (cells []Cell, err error) {
 func copyCell(text string) Cell {
 	if text == `\N` {
 		return Cell{Missing: true}
+	}
+	if !strings.Contains(text, `\`) {
+		return Cell{Text: text}
 	}
 	return Cell{Text: copyEscape.ReplaceAllStringFunc(text, func(escape string) string {
 		if i := strings.IndexByte("bfnrtv", escape[1]); i >= 0 {

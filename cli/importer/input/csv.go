@@ -31,6 +31,7 @@ type table struct {
 	padded    bool     // A space follows each delimiter of the header, so it is not part of a value either.
 	width     int      // the number of cells of the header or of the first row, whichever has more
 	nulls     []string // Options.Nulls
+	unused    []bool   // for each column, the result of Options.IsUnused
 	notes     *Notes
 
 	isCopy        bool // The input is in the text format of COPY.
@@ -102,7 +103,7 @@ func (t *table) markNulls(row Row) error {
 		case cell.quoted:
 		case slices.Contains(t.nulls, cell.Text):
 			row.Cells[i] = Cell{Missing: true}
-		case len(t.nulls) > 0, t.isCopy:
+		case len(t.nulls) > 0, t.isCopy, t.unused[i]:
 		case cell.Text == `\N`:
 			return errors.New(`\N is how Postgres and MySQL write null; add --null '\N' or, if it is text, --null ''`)
 		case slices.Contains([]string{"NULL", "null", "#N/A", "NA", "NaN", "None"}, cell.Text):

@@ -3,8 +3,10 @@ package input
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -15,11 +17,15 @@ const (
 	maxEnvelopeArrays = 10
 )
 
+// nextPage matches the members with which DynamoDB and its command line mark an incomplete scan.
+var nextPage = regexp.MustCompile(`"(LastEvaluatedKey|NextToken)"\s*:\s*["{]`)
+
 // envelopeSearch looks for the rows in an envelope, which is an object such as {"count":2,"users":[…]}.
 type envelopeSearch struct {
 	decoder *jsontext.Decoder
 	options Options
 	isRow   bool     // The object has the member that identifies a row, and so is no envelope.
+	isCut   bool     // The text ends within the object.
 	paths   []string // the arrays that may have the rows
 	offset  int      // where the last of these arrays begins
 }
@@ -28,7 +34,7 @@ func searchEnvelope(text string, options Options) *envelopeSearch {
 	decoder := jsontext.NewDecoder(strings.NewReader(text), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	s := &envelopeSearch{decoder: decoder, options: options}
 	if decoder.PeekKind() == '{' {
-		_ = s.visit("") // The text may end anywhere. Errors are reported when the rows are read.
+		s.isCut = errors.Is(s.visit(""), io.ErrUnexpectedEOF) // Other errors are reported when the rows are read.
 	}
 	return s
 }
@@ -66,15 +72,15 @@ func (s *envelopeSearch) mayHaveRows(path string) bool {
 	if s.options.Rows != "" {
 		return Fold(path) == Fold(s.options.Rows)
 	}
-	return s.decoder.PeekKind() == '{'
+	return s.decoder.PeekKind() == '{' && !strings.HasSuffix(path, ".L") // A list of DynamoDB is a value.
 }
 
 // enterEnvelope advances to the array of rows if the input is one object that is not a row itself.
-func (d *document) enterEnvelope(options Options, notes *Notes) error {
+func (d *document) enterEnvelope(options Options) error {
 	if options.Rows == "" && len(options.Columns) == 0 {
 		return nil
 	}
-	if s := searchEnvelope(d.unread, options); options.Rows == "" && (s.isRow || s.paths == nil) {
+	if s := searchEnvelope(d.unread, options); options.Rows == "" && s.paths == nil && (s.isRow || !s.isCut) {
 		return nil
 	}
 	start := max(0, strings.IndexByte(d.unread, '{'))
@@ -84,14 +90,17 @@ func (d *document) enterEnvelope(options Options, notes *Notes) error {
 	}
 	s := searchEnvelope(d.unread, options)
 	switch hasMore := end < len(d.unread) && strings.TrimSpace(d.unread[end:]) != ""; {
-	case s.isRow, options.Rows == "" && hasMore:
+	case options.Rows == "" && (hasMore || s.paths == nil):
+		return nil
+	case s.isRow:
+		d.notes.Add("rows", "The first object was read as one row. If the rows are in its array, add --rows %.40q.", s.paths[0])
 		return nil
 	case s.paths == nil:
 		return fmt.Errorf("the input is not an object with the array %q in its first %d MiB; check --rows", options.Rows, MaxJSONRow>>20)
 	case len(s.paths) > 1:
 		return fmt.Errorf("the input has the arrays %.40q; name the one to import with --rows", s.paths)
 	case options.Rows == "":
-		notes.Add("rows", "The rows were read from the array %.40q. All other members were skipped.", s.paths[0])
+		d.notes.Add("rows", "The rows were read from the array %.40q. All other members were skipped.", s.paths[0])
 	}
 	d.envelope = strings.Clone(d.take(s.offset))
 	return nil
@@ -104,6 +113,9 @@ func (d *document) leaveEnvelope(closing string) error {
 	if err == nil && (n > MaxJSONRow || !json.Valid([]byte(d.envelope+"[]"+after+d.unread))) {
 		return fmt.Errorf("line %d: what follows the rows is truncated, is another object, or exceeds %d MiB; "+
 			"extract the rows, for example with jq -c '.users[]'", d.line, MaxJSONRow>>20)
+	}
+	if nextPage.MatchString(after + d.unread) {
+		d.notes.Add("page", "The input is only one page of a scan, because it has LastEvaluatedKey or NextToken. Import the other pages too.")
 	}
 	return cmp.Or(err, io.EOF)
 }

@@ -84,6 +84,7 @@ func EachMember(container json.RawMessage, visit func(name string, value json.Ra
 // document reads JSON objects whose ends are found by their braces, because they share or span lines.
 type document struct {
 	*source
+	notes      *Notes
 	openArrays int
 	envelope   string // the text before the array of rows, if that array is within an object
 }

@@ -20,21 +20,22 @@ var (
 	ungroup          = strings.NewReplacer(",", "", ".", "", " ", "", "'", "", "’", "")
 )
 
-// ErrMixedMarks means that the cells of a column need different decimal marks.
+// ErrMixedMarks means that a column has an ambiguous number, and that its other cells disagree on the decimal mark.
 var ErrMixedMarks = errors.New("name the decimal mark with --decimal . or --decimal ,")
 
-// NumberColumn converts the cells of one column to JSON numbers, without rounding. It accepts thousands separators, and
-// one decimal mark: that of the options, or else that of the first cell which allows only one.
+// NumberColumn converts the cells of one column to JSON numbers, without rounding. It accepts thousands separators. All
+// ambiguous cells, such as 2.000, get one decimal mark: that of the options, or else that of the other cells.
 type NumberColumn struct {
-	reader   *Reader
-	name     string
-	mark     string // empty while it is unknown
-	evidence string // the cell that has set the mark
+	reader *Reader
+	name   string
+
+	// These are the first cells that were read with a decimal point, were read with a decimal comma, and allow both.
+	withPoint, withComma, ambiguous string
 }
 
 // NumberColumn returns a converter for the column with the given name.
 func (r *Reader) NumberColumn(name string) *NumberColumn {
-	return &NumberColumn{reader: r, name: name, mark: r.decimal}
+	return &NumberColumn{reader: r, name: name}
 }
 
 // Observe learns the decimal mark from a cell, so that Parse can read ambiguous cells above it. Its only error is
@@ -45,17 +46,23 @@ func (c *NumberColumn) Observe(text string) error {
 }
 
 func (c *NumberColumn) observe(text string, point, comma json.Number) error {
-	mark := "."
-	if point == "" {
-		mark = ","
-	}
 	switch {
-	case c.reader.decimal != "", (point == "") == (comma == ""):
-	case c.mark == "":
-		c.mark, c.evidence = mark, text
-	case c.mark != mark:
-		return fmt.Errorf("%.40q was read with the decimal mark %q, but %.40q needs %q; %w", c.evidence, c.mark, text, mark, ErrMixedMarks)
+	case c.reader.decimal != "", point == comma:
+		return nil
+	case comma == "":
+		c.withPoint = cmp.Or(c.withPoint, text)
+	case point == "":
+		c.withComma = cmp.Or(c.withComma, text)
+	default:
+		c.ambiguous = cmp.Or(c.ambiguous, text)
 	}
+	if c.withPoint == "" || c.withComma == "" {
+		return nil
+	}
+	if c.ambiguous != "" {
+		return fmt.Errorf("%.40q was read with a decimal point, but %.40q needs a decimal comma; %w", c.withPoint, c.withComma, ErrMixedMarks)
+	}
+	c.reader.notes.Add("decimal "+c.name, "The column %q has both decimal marks, as in %.40q and %.40q. To allow only one, add --decimal.", c.name, c.withPoint, c.withComma)
 	return nil
 }
 
@@ -65,21 +72,37 @@ func (c *NumberColumn) Parse(text string) (json.Number, error) {
 	if err := c.observe(text, point, comma); err != nil {
 		return "", err
 	}
-	if r := c.reader; c.mark == "" && point != comma {
-		if pointIsUsual := r.IsJSON() || r.isCopy || r.delimiter == ','; !pointIsUsual || !strings.Contains(text, ".") {
-			return "", fmt.Errorf("%.40q is ambiguous; use --decimal . to read it as %.40s, or --decimal , to read it as %.40s", text, point, comma)
-		}
-		c.mark, c.evidence = ".", text
-		r.notes.Add("decimal "+c.name, "The column %q was read with a decimal point. If %.40q means %.40s, add --decimal ,", c.name, text, comma)
-	}
-	number := point
-	if c.mark == "," {
+	number := cmp.Or(point, comma)
+	switch {
+	case c.reader.decimal == ".":
+		number = point
+	case c.reader.decimal == ",":
 		number = comma
+	case point != "" && comma != "" && point != comma:
+		return c.choose(text, point, comma)
 	}
 	if number == "" {
-		return "", fmt.Errorf("%.40q is not a number such as -1234%s5", text, cmp.Or(c.mark, "."))
+		return "", fmt.Errorf("%.40q is not a number such as -1234%s5", text, cmp.Or(c.reader.decimal, "."))
 	}
 	return number, nil
+}
+
+// choose returns one of the two readings of an ambiguous cell.
+func (c *NumberColumn) choose(text string, point, comma json.Number) (json.Number, error) {
+	const note = "The column %q was read with a decimal %s. If %.40q means %.40s, add --decimal %s"
+	r := c.reader
+	switch pointIsUsual := r.IsJSON() || r.isCopy || r.delimiter == ','; {
+	case c.withPoint != "":
+		return point, nil
+	case c.withComma != "":
+		r.notes.Add("decimal "+c.name, note, c.name, "comma", text, point, ".")
+		return comma, nil
+	case pointIsUsual && strings.Contains(text, "."):
+		c.withPoint = text
+		r.notes.Add("decimal "+c.name, note, c.name, "point", text, comma, ",")
+		return point, nil
+	}
+	return "", fmt.Errorf("%.40q is ambiguous; use --decimal . to read it as %.40s, or --decimal , to read it as %.40s", text, point, comma)
 }
 
 // readings returns the number that text means with each decimal mark, or "" if it means none.

@@ -28,16 +28,18 @@ type Options struct {
 	Delimiter string   // one ASCII character, or "tab"
 	Encoding  string   // a label of the WHATWG Encoding Standard; a byte order mark takes precedence
 	Decimal   string   // "." or ","
+
+	// IsUnused reports whether the caller skips a column of CSV, whose nulls then need no spelling. It may be nil.
+	IsUnused func(column string) bool
 }
 
 // Row is a row of CSV or a JSON object. It stays valid after the next row is read.
 type Row struct {
-	Line      int             // the line on which the row begins, counted from 1
-	Raw       string          // the row's text in UTF-8, without the line end
-	Cells     []Cell          // for CSV, one cell for each of Reader.Columns
-	Object    json.RawMessage // for JSON, a valid object
-	Annotated json.RawMessage // Object with the type annotations of MongoDB or DynamoDB, if it had any
-	Err       error           // why the row is bad
+	Line   int             // the line on which the row begins, counted from 1
+	Raw    string          // the row's text in UTF-8, without the line end
+	Cells  []Cell          // for CSV, one cell for each of Reader.Columns
+	Object json.RawMessage // for JSON, a valid object
+	Err    error           // why the row is bad
 }
 
 // Cell is a value in a row of CSV.
@@ -97,8 +99,8 @@ func NewReader(in io.Reader, options Options) (*Reader, error) {
 
 func (r *Reader) startJSON(options Options) error {
 	r.notes = &Notes{}
-	d := &document{source: &r.source}
-	if err := d.enterEnvelope(options, r.notes); err != nil {
+	d := &document{source: &r.source, notes: r.notes}
+	if err := d.enterEnvelope(options); err != nil {
 		return err
 	}
 	if r.next = r.nextJSONLine; d.envelope != "" || documentStart.MatchString(r.unread) {
@@ -115,6 +117,9 @@ func (r *Reader) startTable(options Options) error {
 		return err
 	}
 	r.notes, r.nulls, r.isCopy = &Notes{}, options.Nulls, options.Format == "copy"
+	for _, column := range r.columns {
+		r.unused = append(r.unused, options.IsUnused != nil && options.IsUnused(column))
+	}
 	if r.headerAt > 1 {
 		r.notes.Add("header", "The header is in line %d. The lines above it were skipped.", r.headerAt)
 	}
