@@ -82,7 +82,7 @@ func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snaps
 		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.withoutPinnedRows(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		installBatchRows, func(rows *state.Rows, account *state.LedgerDelta) error {
 			account.DropErasedConflicts(&w.activeErasures)
-			counts = append(counts, state.LedgerDelta{EventCounts: account.EventCounts})
+			counts = append(counts, state.LedgerDelta{EventCounts: account.EventCounts, LostRecordClasses: account.LostRecordClasses})
 			w.detectLostEscrowAccounts(rows)
 			return tx.WriteRows(ctx, rows, account)
 		})
