@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"time"
 )
 
@@ -19,11 +20,9 @@ func (n *Node) HandOverWrites(ctx context.Context) {
 	}
 	limited, cancel := context.WithTimeout(ctx, writeHandoverTimeout)
 	defer cancel()
-	err := n.api.StopWrites(limited)
-	if err == nil {
-		err = n.tracker.WaitOwnLogsReplicated(limited)
-	}
-	if err != nil && ctx.Err() == nil {
-		n.cfg.Logger.Warn("a peer may lack the last writes of this stopping region", "waited", writeHandoverTimeout)
+	writing, stop := context.WithTimeout(ctx, writeHandoverTimeout/2) // A slow client must leave time to replicate.
+	defer stop()
+	if err := errors.Join(n.api.StopWrites(writing), n.tracker.WaitOwnLogsReplicated(limited)); err != nil && ctx.Err() == nil {
+		n.cfg.Logger.Warn("a peer may lack the last writes of this stopping region", "limit", writeHandoverTimeout)
 	}
 }

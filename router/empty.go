@@ -18,13 +18,16 @@ func (m *sharedState) hasSeenWrites() bool {
 
 // lacksWorldData records the headers of a health check of region i, and reports whether the region is an empty
 // replacement. The region cannot know that, because it looks like the first region of a new world. The result holds
-// until the region has caught up with a peer or stops being ready, even if it stores some writes meanwhile.
+// until the region has caught up with a peer, even if it stores some writes or restarts meanwhile.
 //
 // sawWrites must have been read before the check began, because a new world's first write may overtake the check.
 func (w *regionTable) lacksWorldData(i int, header http.Header, sawWrites bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	r, empty := w.regions[i], header.Get(api.EmptyHeader)
+	if empty == "" { // The region is not ready, or runs an older release.
+		return false
+	}
 	w.sawWrites = w.sawWrites || empty == "false"
 	r.lacksData = header.Get(api.AloneHeader) != "" && (r.lacksData || sawWrites && empty == "true")
 	return r.lacksData

@@ -13,7 +13,7 @@ func TestEmpty_WhichRegionsAreAvoided(t *testing.T) {
 	for name, steps := range map[string]string{
 		"the first region of a new world":    "true,true, true,true, false,true, false,true,",
 		"a replacement that catches up":      "false,, true,true,avoid false,true,avoid false,,",
-		"a replacement that is restored":     "false,, true,true,avoid ,, false,true,",
+		"a replacement that restarts":        "false,, true,true,avoid ,, false,true,avoid",
 		"an empty region that knows a peer":  "false,, true,,",
 		"a release that sends no such facts": "false,, ,,",
 	} {

@@ -153,8 +153,7 @@ func (f *proxyRequest) tryRegions() *response {
 // Each region checks conditions by itself, so a second one could accept the write although the record has changed.
 func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
 	busy := a.outcome == outcomeUnavailable && a.resp.StatusCode() == fasthttp.StatusServiceUnavailable || a.outcome == outcomeNotSent && f.upstreamOverloaded
-	behindClient := a.outcome == outcomeNotCaughtUp && a.minVector == nil
-	return (busy || behindClient) && f.isConditionalWrite()
+	return busy && f.isConditionalWrite()
 }
 
 // minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which

@@ -101,11 +101,14 @@ func TestConditions_AWriteOutsideTheCurrentRegionIsDemanded(t *testing.T) {
 	}
 }
 
-func TestConditions_ASessionThatIsAheadDoesNotChangeTheRegion(t *testing.T) {
+func TestConditions_ASessionThatIsAheadIsServedByAnotherRegion(t *testing.T) {
 	s := newStage(t)
 	keepLog(s, "us", "eu=2")
 	keepLog(s, "eu", "eu=3")
-	s.problem(s.do("PUT", "/profile/a", "1", "If-Match", `"1"`, minVersionVectorHeader, "eu=3"), 503, "not-caught-up")
+	s.servedBy(s.do("PUT", "/profile/a", "1", "If-Match", `"1"`, minVersionVectorHeader, "eu=3"), "eu")
+	if got := s.regionStatus("us").RequiredVector; got != "eu=3" {
+		t.Errorf("us must have %q before it checks the next condition, want eu=3", got)
+	}
 }
 
 func TestMove_AStoppingRegionIsNotLost(t *testing.T) {

@@ -21,7 +21,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// drainTimeout bounds the wait for active requests to finish. It matches the router's own request timeout.
+// drainTimeout bounds the wait for active requests to finish, and that for replication. It matches the router's own request timeout.
 const drainTimeout = 75 * time.Second
 
 // DrainCommand returns `pangea drain`.
@@ -30,7 +30,7 @@ func DrainCommand() *cli.Command {
 		Name: "drain", Usage: "make all routers send a region's clients to other regions", ArgsUsage: "REGION",
 		Description: "Before maintenance: active requests finish, and new ones go to the next region, which never\n" +
 			"serves older data than a router's clients have seen. The command waits for the active\n" +
-			"requests of one router at each address.\n" +
+			"requests of one router at each address, and until the ready peers have the region's writes.\n" +
 			"The region stores the drain, so it survives restarts. `drain -undo REGION` ends it.\n" +
 			"Routers that do not respond are named in a warning, and learn of it from the region.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},
@@ -69,6 +69,9 @@ func runDrain(ctx context.Context, c *cli.Command, topo *topology.Topology) erro
 	}
 	tellRegion(ctx, c, topo, region, http.MethodPost)
 	if err := responding.awaitDrained(ctx, c.Root().Writer, region.Name); err != nil {
+		return err
+	}
+	if err := awaitReplicated(ctx, c.Root().Writer, all.client, region); err != nil {
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is drained%s: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, scope, region.Name)

@@ -130,6 +130,9 @@ func (c *httpCall) freezeEscrowAccount() error {
 
 // transferStock serves POST /give, by which a peer that is running out of a stock asks for some of this region's units.
 func (c *httpCall) transferStock() error {
+	if err := c.admitWrite(); err != nil {
+		return err
+	}
 	return servePeerRequest(c, func(q escrow.TransferRequest) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err

@@ -110,16 +110,17 @@ func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []st
 }
 
 // WaitOwnLogsReplicated waits until each peer that could take this region's clients has applied what the region has
-// written so far. It also waits until some peer stores that, unless none is reachable. It returns ctx's error if ctx
-// ends first.
+// applied. It also waits until some peer stores the region's own writes, unless none is reachable. It returns
+// ctx's error if ctx ends first.
 func (t *Tracker) WaitOwnLogsReplicated(ctx context.Context) error {
-	own := t.Vector().Clone()
+	applied := t.Vector()
+	own := applied.Clone()
 	maps.DeleteFunc(own, func(log crdt.Origin, _ uint64) bool { return log.Region != t.self })
 	return t.probePeersUntil(ctx, func() bool {
 		v := t.lockedView()
 		stores := func(p *peer) bool { return v.peerStores(p, own) }
 		servesWithout := func(p *peer) bool {
-			return p.lastReport.Ready && !p.lastReport.ApplyStalled && v.sinceReport(p) < FailoverTimeout && !p.applied.Covers(own)
+			return p.lastReport.Ready && !p.lastReport.ApplyStalled && v.sinceReport(p) < FailoverTimeout && !p.applied.Covers(applied)
 		}
 		return !slices.ContainsFunc(t.peers, v.isReporting) || slices.ContainsFunc(t.peers, stores) && !slices.ContainsFunc(t.peers, servesWithout)
 	})

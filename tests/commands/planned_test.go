@@ -1,6 +1,7 @@
 package commands_test
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -35,6 +36,18 @@ func TestPlanned_DrainAndRestartLoseNoUpdate(t *testing.T) {
 	resume()
 	m.startAfterExit("us")
 	m.check()
+
+	// Without clients, only the drain itself notices that eu lags.
+	resume = m.blockMerges("eu")
+	m.increment(0, false)
+	progress, out := io.Pipe()
+	go func() { _ = out.CloseWithError(run(t.Context(), out, m.root, "drain", "us")) }()
+	if first, _ := bufio.NewReader(progress).ReadString('\n'); !strings.Contains(first, "eu has yet to apply") {
+		t.Errorf("the drain does not wait for eu: %s", first)
+	}
+	resume()
+	_, err := io.ReadAll(progress)
+	m.must(err)
 }
 
 // maintenance is a world of real processes, in which 16 clients of the router of us increment profiles with If-Match.
