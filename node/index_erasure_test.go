@@ -34,3 +34,22 @@ func waitErasureBlockedByIndex(t *testing.T, w *regiontest.World, name, path str
 		return ""
 	})
 }
+
+// Erasures wait for builds, so a build must end although each of its steps is followed by more than a page of higher keys.
+func TestIndex_BuildEndsUnderAscendingKeys(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
+	w.OK(t, "us", "PUT", "/profile/order:0", `{"n":1}`)
+	byN := `a: {class: profile, prefix: "order:", by: ["n:number"]}`
+	w.ReloadTopology(t, "us", withIndexes(t, w.Topology, byN))
+	waitIndexes(t, w, "us", 1)
+	w.Exec(t, "us", w.DatabaseName("us"), `create sequence orders start 100000000;
+		create function add_orders() returns trigger language plpgsql as $$ begin
+			insert into profile (key, value, stamp, origin, seq, ordinal) select 'order:' || nextval('orders'), '{}', 1, 'us', 1, 1 from generate_series(1, 4001);
+			return null;
+		end $$;
+		create trigger add_orders after update on index_catalog for each row execute function add_orders()`)
+	w.ReloadTopology(t, "us", withIndexes(t, w.Topology, byN, `b: {class: profile, prefix: "order", by: ["n:number"]}`))
+	waitIndexes(t, w, "us", 2)
+	wantIndexKeys(t, w, "us", "b", "order:0")
+}

@@ -2,6 +2,7 @@ package gc
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -22,13 +23,14 @@ const (
 type IndexStore interface {
 	Indexes() index.Catalog
 	IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error)
+	LastIndexSourceKey(ctx context.Context, d index.Definition) (string, error)
 }
 
 // IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns. They
 // are meant for one call of Run, and query nothing while there is nothing to do.
 func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) []Job {
 	newJob := func() *indexJob {
-		return &indexJob{txRunner: txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerBuildStep}, db: db, wanted: wanted}
+		return &indexJob{txRunner: txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerBuildStep}, db: db, wanted: wanted, lastKeys: map[int64]string{}}
 	}
 	return []Job{
 		{Name: "index_builds", Interval: time.Second, Step: newJob().build},
@@ -38,9 +40,10 @@ func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) [
 
 type indexJob struct {
 	txRunner
-	db     IndexStore
-	wanted func() []index.Definition
-	count  index.Stored // the index whose rows are being counted, with the progress of that count
+	db       IndexStore
+	wanted   func() []index.Definition
+	count    index.Stored     // the index whose rows are being counted, with the progress of that count
+	lastKeys map[int64]string // the key at which each build ends, by the index's ID
 }
 
 // build does one step for the incomplete index that has scanned the fewest rows, so that a small index does not wait for
@@ -54,6 +57,7 @@ func (j *indexJob) build(ctx context.Context) (_ Progress, err error) {
 	}
 	switch {
 	case next == nil:
+		clear(j.lastKeys)
 		return Progress{}, nil
 	case next.ID == 0:
 		j.Logger.Info("building an index", "index", next.Name)
@@ -66,13 +70,27 @@ func (j *indexJob) build(ctx context.Context) (_ Progress, err error) {
 	return j.progressWithMoreSteps(Progress{}, 0), err
 }
 
+// sourceRows returns the next page of the rows that the build of ix must read. The build ends at the last key that
+// existed at its first step. Later rows have entries already, and may arrive faster than the build could read them.
+func (j *indexJob) sourceRows(ctx context.Context, ix index.Stored, after index.SourceRow, limit int) (page []index.SourceRow, err error) {
+	last, known := j.lastKeys[ix.ID]
+	if !known {
+		if last, err = j.db.LastIndexSourceKey(ctx, ix.Definition); err != nil {
+			return nil, err
+		}
+		j.lastKeys[ix.ID] = last
+	}
+	page, err = j.db.IndexSourceRows(ctx, ix.Definition, after, limit)
+	return slices.DeleteFunc(page, func(row index.SourceRow) bool { return row.Key > last }), err
+}
+
 // countRows counts the next page of the rows that ix covers, and stores the total after the last. The total serves only to
 // show progress.
 func (j *indexJob) countRows(ctx context.Context, ix index.Stored) error {
 	if j.count.ID != ix.ID {
 		j.count = ix
 	}
-	page, err := j.db.IndexSourceRows(ctx, ix.Definition, j.count.Build.Last, rowsPerCountStep)
+	page, err := j.sourceRows(ctx, ix, j.count.Build.Last, rowsPerCountStep)
 	if err != nil {
 		return err
 	}
@@ -87,7 +105,7 @@ func (j *indexJob) countRows(ctx context.Context, ix index.Stored) error {
 // addEntries indexes the next page of rows. The writer reads them again, so no write can come between a row and its
 // entry. A row that is created meanwhile gets its entry from its own transaction.
 func (j *indexJob) addEntries(ctx context.Context, ix index.Stored) error {
-	page, err := j.db.IndexSourceRows(ctx, ix.Definition, ix.Build.Last, j.rowLimit)
+	page, err := j.sourceRows(ctx, ix, ix.Build.Last, j.rowLimit)
 	if err != nil {
 		return err
 	}

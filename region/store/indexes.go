@@ -132,3 +132,14 @@ func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after i
 	_, err := pgx.ForEachRow(rows, []any{&row.Key, &row.Member, &row.Bytes}, func() error { page = append(page, row); return nil })
 	return page, wrapUnavailable("list the rows for an index", err)
 }
+
+// LastIndexSourceKey returns the highest key of the rows that IndexSourceRows lists, or "" if there are none.
+func (s *Store) LastIndexSourceKey(ctx context.Context, d index.Definition) (key string, err error) {
+	from, below := region.Range{Prefix: d.Prefix}.Bounds()
+	query, args := "select coalesce(max(key), '') from "+s.classes.layoutOf(d.Class).table+" where key >= $1", []any{from}
+	if below != "" {
+		query, args = query+" and key < $2", append(args, below)
+	}
+	err = s.pool.QueryRow(ctx, query, args...).Scan(&key)
+	return key, wrapUnavailable("find the last key for an index", err)
+}

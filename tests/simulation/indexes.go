@@ -54,6 +54,15 @@ func (d *simStore) IndexSourceRows(_ context.Context, of index.Definition, after
 	return page, nil
 }
 
+// LastIndexSourceKey implements gc.IndexStore.
+func (d *simStore) LastIndexSourceKey(ctx context.Context, of index.Definition) (string, error) {
+	rows, err := d.IndexSourceRows(ctx, of, index.SourceRow{}, math.MaxInt)
+	if len(rows) == 0 {
+		return "", err
+	}
+	return rows[len(rows)-1].Key, nil
+}
+
 // QueryIndex implements api.IndexReader.
 func (d *simStore) QueryIndex(ctx context.Context, scan index.Scan, maxBytes int) (region.Page, error) {
 	t, err := d.readDurable(ctx)

@@ -72,6 +72,8 @@ func (w *pair) buildIndexes(p, _ *party) {
 			w.changeIndex(p, index.Change{Stored: ix}, nil)
 		}
 		ix := p.store.Indexes().Find(d)
+		last, err := p.store.LastIndexSourceKey(context.Background(), d)
+		w.logf("last key %q, %v", last, failure(err))
 		var sources []index.SourceRow
 		for n := 1 + w.chance.IntN(25); n > 0 && !ix.Build.Done; n-- {
 			page, err := p.store.IndexSourceRows(context.Background(), d, ix.Build.Last, 1)
