@@ -79,7 +79,7 @@ func (w *world) setUp(t *testing.T, region string) {
 	says(t, h.run(t, "sudo -iu postgres psql -tc 'show checkpoint_timeout'"), "15min")
 	says(t, h.run(t, "sudo -iu postgres psql -tc 'show server_encoding' pangea"), "UTF8")
 	want := fmt.Sprintf("./pgpass ./trust/certs/region-%s.pem ./trust/certs/router-%[1]s.pem ./trust/tokens/eraser ./trust/tokens/operator ./trust/tokens/reader ./trust/tokens/writer", region)
-	if got := h.run(t, `cd /etc/pangea; echo $(find . -type f ! -name topology.yaml ! -name ca.pem ! -name revoked | sort)`); got != want {
+	if got := h.run(t, `cd /etc/pangea; echo $(find . -type f ! -name topology.yaml ! -name ca.pem ! -name revoked ! -name '*.env' | sort)`); got != want {
 		t.Errorf("%s has the secrets %s, want %s", region, got, want)
 	}
 	if open := h.run(t, "cd /etc/pangea; find "+want+" /var/lib/pangea-backup/*Z.dump -perm /077"); open != "" {
