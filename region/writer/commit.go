@@ -68,7 +68,8 @@ func (w *Writer) refreshAppliedVector() {
 }
 
 // publishState passes the database's committed state to the tracker. newlyStored lists the peers' entries in the last
-// commit. It triggers a rollback check if a stored entry depends on a missing entry of this region (I14).
+// commit. It triggers a rollback check if a stored entry depends on a missing entry of this region, or belongs to a
+// later epoch of it (I14).
 func (w *Writer) publishState(newlyStored ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
@@ -79,7 +80,7 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 	}
 	waiting := w.pruneUnappliedQueues()
 	missingDeps := w.missingDeps(waiting, stored)
-	if missingDeps[head.Origin] > head.Seq {
+	if missingDeps[head.Origin] > head.Seq || w.highestStoredEpoch() > head.Origin.Epoch {
 		w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
 	}
 	state := w.ownLogRecovery.State

@@ -41,7 +41,21 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 			return recovery.Rollback{Reason: reason}, err
 		}
 	}
+	if epoch := w.highestStoredEpoch(); epoch > head.Origin.Epoch {
+		return recovery.Rollback{Reason: fmt.Sprintf("the database has received epoch %d of this region, and writes %d", epoch, head.Origin.Epoch)}, nil
+	}
 	return recovery.Rollback{}, nil
+}
+
+// highestStoredEpoch returns the highest epoch among this region's logs in the database.
+func (w *Writer) highestStoredEpoch() uint32 {
+	epoch := w.session.Head().Origin.Epoch
+	for origin := range w.session.Positions() {
+		if origin.Region == w.cfg.Region {
+			epoch = max(epoch, origin.Epoch)
+		}
+	}
+	return epoch
 }
 
 // compareWithPeerRecord describes how a peer's knowledge of this region's log conflicts with the database. It returns "" if
@@ -77,12 +91,7 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.WriterActions, peers
 		return err
 	}
 	from, account := w.session.Head(), w.session.EscrowAccount().Name
-	epoch := max(from.Origin.Epoch, w.ownLogRecovery.Rollback.HighestKnownEpoch)
-	for origin := range w.session.Positions() {
-		if origin.Region == w.cfg.Region {
-			epoch = max(epoch, origin.Epoch)
-		}
-	}
+	epoch := max(w.highestStoredEpoch(), w.ownLogRecovery.Rollback.HighestKnownEpoch)
 	for _, r := range peers.Records {
 		epoch = max(epoch, r.HighestKnownEpoch)
 	}

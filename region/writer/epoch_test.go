@@ -444,3 +444,25 @@ func TestEpoch_IsUnsyncedUntilTheRegionCatchesUp(t *testing.T) {
 		t.Errorf("after it has synced with its peer the region writes %v, want a later epoch than %v that is not unsynced", next, first)
 	}
 }
+
+// A restored region that was cut off may have drawn an epoch below one that it had used. Clients take the highest epoch
+// in a vector for the region's current log, so no write may follow the arrival of that later log (I14).
+func TestEpoch_EndsWhenALaterOneArrives(t *testing.T) {
+	t.Parallel()
+	r := newRigWithPeer(t)
+	r.claim(0, region.Checksum{})
+	r.waitVerified(t)
+	later := &remote{origin: crdt.Origin{Region: "us", Epoch: 7}}
+	deliver(t, r.writer, later.entry(nil))
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		r.claim(0, region.Checksum{})
+		result, err := r.writer.Do(t.Context(), incr("a"))
+		if err != nil {
+			return err.Error()
+		}
+		if result.Position.Origin.Epoch <= later.origin.Epoch {
+			t.Errorf("the write went to %s, although the region stores %s", result.Position.Origin, later.origin)
+		}
+		return ""
+	})
+}
