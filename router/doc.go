@@ -67,7 +67,7 @@
 // read the response, as long as it makes progress.
 //
 //	router.go    dispatch by route         upstream.go  the connection pool of a region
-//	proxy.go     attempts and retries      outgoing.go  writing a request to a region
+//	retry.go     the order of attempts     outgoing.go  writing a request to a region
 //	pages.go     the router's own routes   response.go  reading the region's response
 //	problem.go   error responses           forward.go   forwarding it to the client
 //	table.go     the choice of a region    checker.go   health checks
