@@ -34,7 +34,11 @@ func (t *Tracker) SetMembership(w region.World) {
 	if t.local != nil {
 		former = t.lockedView().membershipToReport()
 	}
-	t.membership = membershipState{world: w, changedAt: time.Now(), previousWorld: former, mayLackClaimsOrReleases: t.local != nil && w.Digest != t.membership.world.Digest}
+	if w.Digest == t.membership.world.Digest && t.membership.mayLackClaimsOrReleases {
+		t.membership.world = w // A reload that changes something else must not end the handover of handles.
+	} else {
+		t.membership = membershipState{world: w, changedAt: time.Now(), previousWorld: former, mayLackClaimsOrReleases: t.local != nil && w.Digest != t.membership.world.Digest}
+	}
 	t.setPins(t.pins.enforcedPins)
 	t.updateDerivedState()
 	t.broadcastStatusChange()
