@@ -49,9 +49,26 @@ func (v View) reportsCoverAllEntries() bool {
 
 // StableVector returns the vector of causally stable events (Baquero et al., 2014): every peer has applied them, and no
 // concurrent event can still arrive. De-registered peers count too, because they may return with earlier writes. The
-// vector is empty until every peer has reported.
+// vector is empty until every peer has reported, and while entries of a removed region wait to be applied.
 func (v View) StableVector() crdt.Vector {
+	if v.hasUnappliedEntriesOfRemovedRegion() {
+		return crdt.Vector{}
+	}
 	return v.minVectorAcrossPeers(v.peers, func(p *peer) crdt.Vector { return p.stability.stableApplied })
+}
+
+// hasUnappliedEntriesOfRemovedRegion reports whether such entries are stored here. They may be concurrent with any event,
+// and their author no longer sends the reports that would delay stability.
+func (v View) hasUnappliedEntriesOfRemovedRegion() bool {
+	if v.local == nil {
+		return false
+	}
+	for log, stored := range v.local.Stored {
+		if stored > v.local.Applied[log] && log.Region != v.self && v.peer(log.Region) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // AllPeersReporting reports whether every peer has sent a status report within ReportTimeout. An unreachable peer may have

@@ -95,3 +95,15 @@ func TestStable_WaitsForFormerLogs(t *testing.T) {
 		wantVector(t, "stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
 	})
 }
+
+// The last entry of a removed region waits for a lost dependency, and may be concurrent with any tombstone (I7).
+func TestStable_WaitsForTheEntriesOfARemovedRegion(t *testing.T) {
+	tracker := track("us", 0)
+	for applied, want := range []uint64{0, 5} {
+		local := has(us, 5, crdt.Vector{eu: uint64(applied)})
+		local.Stored = crdt.Vector{us: 5, eu: 1}
+		if tracker.RecordCommit(local); tracker.View().StableVector()[us] != want {
+			t.Errorf("with %d of 1 entries of eu applied, %s is stable, want us=%d", applied, tracker.View().StableVector(), want)
+		}
+	}
+}
