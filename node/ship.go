@@ -61,7 +61,7 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, startedEmpty b
 		cancel()
 	}()
 	return n.shipper.Run(ctx, shipper.Log{
-		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n}, StartedEmpty: startedEmpty,
+		Origin: origin, Outbox: outbox{n, origin}, Stream: rollbackGuardedLog{n.stream.Log(origin), n, origin}, StartedEmpty: startedEmpty,
 	})
 }
 
@@ -70,7 +70,8 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, startedEmpty b
 // The writer detects the rollback too, and starts a new epoch.
 type rollbackGuardedLog struct {
 	Log
-	node *Node
+	node   *Node
+	origin crdt.Origin // the log that is being shipped
 }
 
 func (g rollbackGuardedLog) Recreate(ctx context.Context, first uint64) error {
@@ -81,6 +82,9 @@ func (g rollbackGuardedLog) Recreate(ctx context.Context, first uint64) error {
 	e, err := region.Decode(tail.LastEntry.Payload)
 	readable := err == nil && e.Origin == tail.Origin && e.Seq == tail.LastEntry.Seq
 	local := g.node.tracker.Local()
+	if local.Origin != g.origin { // The shipper of this log is about to be cancelled.
+		return fmt.Errorf("the stream is kept until it is replayed, because the log %s has ended", g.origin)
+	}
 	if why := detectRollback(tail, local.Origin, local.Head); why != "" && readable {
 		return fmt.Errorf("the stream is kept because it may have entries that the database lacks: %s", why)
 	}
