@@ -137,9 +137,10 @@ func (w *World) restoreBackup(words []string) {
 		}
 		return
 	}
-	if m.backup == nil || m.backup.tables == nil {
+	if m.backup == nil || m.backup.tables == nil || w.restoreTakesLastCopy(m) {
 		return
 	}
+	m.vectorBeforeRestore = m.database.currentTables().storedVector()
 	runs := m.runningProcess != nil
 	restored := m.restoredTables(words[1])
 	w.permitOverselling(m, words[1])
@@ -160,6 +161,24 @@ func (w *World) restoreBackup(words []string) {
 	if runs {
 		m.start()
 	}
+}
+
+// restoreTakesLastCopy reports whether a restore of m would lose a replicated entry that the other databases have lost
+// in their restores, and that follows a gap in its region's stream. The loss of all copies is outside the guarantees.
+func (w *World) restoreTakesLastCopy(m *machine) bool {
+	kept, replicated := m.backup.tables.storedVector(), crdt.Vector{}
+	for _, other := range w.machines {
+		if other != m && other.voteFile == nil {
+			kept.Join(other.database.currentTables().storedVector())
+			replicated.Join(other.vectorBeforeRestore)
+		}
+	}
+	for log, seq := range m.database.currentTables().storedVector() {
+		if h, _ := w.machine(log.Region).stream.snapshot(); min(seq, replicated[log]) > kept[log] && h.origin == log && h.firstSeq > kept[log]+1 {
+			return true
+		}
+	}
+	return false
 }
 
 // restoreLosesWrites reports whether the region wrote entries that are in neither its stream nor the backup of its

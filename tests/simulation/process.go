@@ -40,6 +40,7 @@ type machine struct {
 	startedDuringStreamRefill  bool        // whether a process ever started while the NATS stream was being rebuilt from the database
 	appliedByPreviousDatabases crdt.Vector // everything that the machine's databases had applied before they were destroyed or restored
 	vectorOfDestroyedDisks     crdt.Vector // the entries that the most recently destroyed disks stored
+	vectorBeforeRestore        crdt.Vector // the entries that the database stored before its last restore
 }
 
 // backup is a copy of a region's disks.
