@@ -79,6 +79,7 @@ func TestRateLimiter(t *testing.T) {
 }
 
 // checkWindows checks that no response counts an increment that was acknowledged before the response's window began.
+// The first window of a counter is left out, because concurrent creations are one record (expiry property 2).
 func checkWindows(t *testing.T, hits [][]hit) {
 	total, stale, counted := 0, 0, 0
 	for user := range hits {
@@ -90,7 +91,7 @@ func checkWindows(t *testing.T, hits [][]hit) {
 		}
 		for _, h := range hits[user] {
 			total, counted = total+1, counted+digit(h.value, h.window)
-			for earlier := h.acknowledged.Unix() - digits + 1; earlier < h.window; earlier++ {
+			for earlier := max(hits[user][0].window+1, h.acknowledged.Unix()-digits+1); earlier < h.window; earlier++ {
 				if n := digit(h.value, earlier); n > late[[2]int64{earlier, h.window}] {
 					stale++
 					t.Errorf("user %d: a response in window %d counts %d increments of window %d", user, h.window, n, earlier)
