@@ -24,6 +24,9 @@ type Config struct {
 	StoreDir     string // directory for the region's stream; unused with an external NATS cluster
 	DrainFile    string // file that keeps a drain across restarts. Defaults to none
 
+	MaxConnections int // limit of connections to the database. Defaults to store.DefaultConnections
+	CacheBytes     int // size of the row cache. Defaults to rowcache.DefaultBytes
+
 	Clock     state.ClockMode // kind of timestamps for last-writer-wins data types. Defaults to state.HLC
 	ClockSkew time.Duration   // offset that is added to the physical clock
 	// ClockSkewFile, if it exists, holds a duration such as -200ms that replaces ClockSkew. It is

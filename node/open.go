@@ -21,6 +21,7 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -51,6 +52,7 @@ func (n *Node) peerDialer() trust.Dial {
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, EntriesPerPartition: n.cfg.LogEntriesPerPartition,
+		MaxConnections: n.cfg.MaxConnections, CacheBytes: n.cfg.CacheBytes, Registerer: n.registry,
 		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // keep partitions small, because retention can never drop a log's newest partition
 	})
 	return err
@@ -76,6 +78,7 @@ func (n *Node) openWriter() {
 	n.feed = feed.New(feed.Config{ReadLog: n.store.ReadLog, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
 	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
+	c.BackgroundBacklog = func(kind schedule.Kind) schedule.Backlog { return n.gc.Backlog(kind) }
 	c.RunInBackground = func(ctx context.Context) {
 		if n.waitDatabaseOpen(ctx) {
 			n.gc.Run(ctx, append(n.eraser.Jobs(), n.gc.IndexJobs(n.store, n.indexDefinitions)...)...)

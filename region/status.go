@@ -25,6 +25,7 @@ type Status struct {
 	Handles        HandleStatus         `json:"handles"`
 	DisabledGuards []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
 	StorageUsage   []StorageUsage       `json:"space"`
+	Work           []WorkStatus         `json:"writer,omitempty"`
 	GC             []JobStatus          `json:"gc,omitempty"`
 	Indexes        []IndexStatus        `json:"indexes,omitempty"`
 	Bootstrap      *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
@@ -104,10 +105,18 @@ type StorageUsage struct {
 	SecondsUntilFull float64 `json:"runs_out_seconds"`  // the time until Limit is reached at this growth rate; -1 if never
 }
 
+// WorkStatus is the load that one kind of work has put on the writer in the last second.
+type WorkStatus struct {
+	Kind         string  `json:"kind"`
+	Share        float64 `json:"share"`         // the part of the writer's time, from 0 to 1
+	QueueSeconds float64 `json:"queue_seconds"` // the mean wait for a first transaction, including the prefetch
+	Backlog      int     `json:"backlog"`       // the estimated writes or rows that remain, without garbage that cannot be collected yet
+}
+
 // JobStatus is the state of a garbage collection job after its latest step.
 type JobStatus struct {
 	Name              string  `json:"name"`
-	Backlog           int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
+	Backlog           int     `json:"backlog"`             // the items that remain; large numbers are estimates
 	BacklogAgeSeconds float64 `json:"oldest_seconds"`      // how long the oldest backlog item has been garbage; 0 without a backlog
 	WaitsFor          string  `json:"waits_for,omitempty"` // a human-readable description of what blocks the job
 }

@@ -50,6 +50,8 @@ type Write struct {
 	// AwaitsReplication is true if the caller waits until other regions have stored the write. For writes to handles
 	// (unique names), that is assumed even if the flag is false.
 	AwaitsReplication bool
+	// ContinuesBatch is true if earlier lines of the same batch were passed to the writer in an earlier call.
+	ContinuesBatch bool
 
 	// Idempotency makes the write take effect at most once in this region, if its Key is set.
 	Idempotency Idempotency

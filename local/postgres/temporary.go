@@ -42,7 +42,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 		return nil, err
 	}
 	c := New(filepath.Join(dataRoot, "data"), address, bin)
-	c.maxConnections = 200
+	c.maxConnections = 400
 	if c.removeTemporaryCluster, err = process.RunAtExit(cleanupScript, dir, dataRoot, c.socketDir()); err != nil {
 		return nil, err
 	}

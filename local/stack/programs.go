@@ -93,10 +93,10 @@ func withStackSettings(env []string) []string {
 		"PANGEA_POSTGRES=", "PANGEA_CLOCK=", "PANGEA_CLOCK_SKEW=", "PANGEA_POLICY=", "PANGEA_CONSOLE_ONLY=")
 }
 
-// withGoRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and
-// fewer garbage collections. Values already in env take precedence.
+// withGoRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads,
+// fewer garbage collections and a smaller cache. Values already in env take precedence.
 func (s *Stack) withGoRuntimeDefaults(env []string) []string {
-	defaults := []string{"GOGC=300"}
+	defaults := []string{"GOGC=300", "PANGEA_CACHE_SIZE=32MiB"}
 	if !s.UseAllCPUs {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxUnthrottledBatchBytes is the body size up to which an atomic batch is exempt from the limit on concurrent batches. Larger
+// maxUnthrottledBatchBytes is the body size up to which a batch is exempt from the limit on concurrent batches. Larger
 // batches are limited because a parsed batch takes about twenty times as much memory as its body.
 const maxUnthrottledBatchBytes = 4 << 10
 
@@ -30,12 +30,10 @@ func (c *httpCall) isAtomicBatch() (bool, error) {
 
 // serveAtomic commits all writes of the batch in one log entry, or rejects them all (I15).
 func (b *batchRequest) serveAtomic() error {
-	if len(b.unparsedBody) > maxUnthrottledBatchBytes {
-		if err := b.acquireCommitSlot(); err != nil {
-			return err
-		}
-		defer func() { <-b.api.batchSlots }()
+	if err := b.acquireCommitSlot(); err != nil {
+		return err
 	}
+	defer b.releaseCommitSlot()
 	if b.parseNextChunk(region.MaxBatchWrites); len(b.unparsedBody) > 0 {
 		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchWrites)
 	}

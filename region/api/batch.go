@@ -17,6 +17,8 @@ const (
 	// batchLinesPerCommit is the number of batch lines that are committed together as one chunk. A chunk's results are sent
 	// before the next chunk is committed.
 	batchLinesPerCommit = 1000
+	// maxWaitOfBegunBatch bounds the wait between two chunks. New batches give up much earlier, and so make room.
+	maxWaitOfBegunBatch = 5 * time.Minute
 )
 
 // postBatch serves POST /batch, with one NDJSON result line per request line. The whole body has already been read:
@@ -83,11 +85,14 @@ func (b *batchRequest) parseNextChunk(n int) bool {
 }
 
 // acquireCommitSlot acquires the semaphore that limits concurrent batch commits. The semaphore is released after each
-// chunk of lines, so that a slow client does not hold it.
+// chunk of lines, so that a slow client does not hold it. A small batch does not need it.
 func (b *batchRequest) acquireCommitSlot() error {
-	wait := b.api.cfg.RequestTimeout
-	if !b.streaming { // The response has not begun, so wait less: a router in front would time out.
-		wait /= 5
+	if len(b.body) <= maxUnthrottledBatchBytes {
+		return nil
+	}
+	wait := maxWaitOfBegunBatch
+	if b.parsedLineCount == 0 {
+		wait = b.api.cfg.RequestTimeout / 5 // A router in front must not time out.
 	}
 	ctx := b.api.deadlines.withTimeout(wait, time.Now())
 	select {
@@ -95,6 +100,12 @@ func (b *batchRequest) acquireCommitSlot() error {
 		return nil
 	case <-ctx.Done():
 		return problemBusy.withDetail("Nothing was written: too many batches at once, try again in a second.")
+	}
+}
+
+func (b *batchRequest) releaseCommitSlot() {
+	if len(b.body) > maxUnthrottledBatchBytes {
+		<-b.api.batchSlots
 	}
 }
 
@@ -131,8 +142,8 @@ func (b *batchRequest) setVersionTrailer() error {
 // commitChunk commits the parsed lines, encodes their results, and releases the semaphore that limits concurrent batch
 // commits.
 func (b *batchRequest) commitChunk() {
-	defer func() { <-b.api.batchSlots }()
-	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
+	defer b.releaseCommitSlot()
+	b.renewDeadline()
 	endSets := b.prepareSets()
 	defer endSets()
 	writes := make([]region.Write, 0, len(b.chunkLines))
@@ -141,7 +152,7 @@ func (b *batchRequest) commitChunk() {
 		if l.err == nil && l.isHandle() {
 			claims = append(claims, l.write)
 		} else if l.err == nil {
-			l.write.AwaitsReplication = b.options.ack.needsPeers()
+			l.write.AwaitsReplication, l.write.ContinuesBatch = b.options.ack.needsPeers(), b.parsedLineCount > len(b.chunkLines)
 			writes = append(writes, l.write)
 		}
 	}
@@ -152,6 +163,10 @@ func (b *batchRequest) commitChunk() {
 		b.commitHandles(claims)
 	}
 	b.encodeResults()
+}
+
+func (b *batchRequest) renewDeadline() {
+	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
 }
 
 // commitHandles has the owners decide the valid handle lines of the current chunk, each as a single request.
@@ -185,6 +200,7 @@ func (b *batchRequest) encodeResults() {
 
 func (b *batchRequest) commitWrites(writes []region.Write) {
 	results, errs := b.api.Escrow.SellEach(b.ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
+	b.renewDeadline() // A chunk that makes progress may have outlived the deadline.
 	entries, i := crdt.Vector{}, 0
 	for n := range b.chunkLines {
 		if l := &b.chunkLines[n]; l.err == nil && !l.isHandle() {

@@ -36,7 +36,7 @@ func TestAPI_BatchThatBreaksOff(t *testing.T) {
 		if responses, err := io.ReadAll(resp.Body); err == nil || bytes.Count(responses, []byte("\n")) != 1000 {
 			t.Errorf("got %d lines, %v, want 1000 and a broken connection", bytes.Count(responses, []byte("\n")), err)
 		}
-		resp, response := ask(t, base, "POST /batch", good)
+		resp, response := ask(t, base, "POST /batch", large(good))
 		want(t, resp, response, 200, "")
 	}
 	if n := strings.Count(said.String(), "response aborted"); n != times {
@@ -104,26 +104,31 @@ func TestAPI_BatchesTakeTurns(t *testing.T) {
 		body, problem string
 		status        int
 	}{{"", "malformed", 400}, {good, "", 200}, {sick, "unknown-outcome", 504}, {strings.Repeat(good+"\n", 3000), "", 200}, {good, "", 200}} {
-		resp, body := ask(t, base, "POST /batch", c.body)
+		resp, body := ask(t, base, "POST /batch", large(c.body))
 		want(t, resp, body, c.status, c.problem)
 	}
 }
 
 // A batch that finds no slot in time is asked to retry: nothing is wrong with the
-// database.
+// database. A small batch needs no slot.
 func TestAPI_TooManyBatches(t *testing.T) {
 	m := standing{fakeregion.New("us"), make(chan struct{}), make(chan struct{})}
 	base := listen(t, build(t, m.Region, api.Config{MaxConcurrentBatches: 1, RequestTimeout: time.Second}, func(p *api.Backends) { p.Writer = m }))
 	const good = `{"op":"counter.incr","key":"a"}`
 	ended := make(chan error)
 	go func() {
-		_, _, err := try(t.Context(), base, "POST /batch", good)
+		_, _, err := try(t.Context(), base, "POST /batch", large(good))
 		ended <- err
 	}()
 	<-m.begun
-	resp, body := ask(t, base, "POST /batch", good)
+	resp, body := ask(t, base, "POST /batch", large(good))
 	want(t, resp, body, 503, "busy")
-	close(m.finish)
+	go func() {
+		<-m.begun
+		close(m.finish)
+	}()
+	resp, body = ask(t, base, "POST /batch", good)
+	want(t, resp, body, 200, "")
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
@@ -139,9 +144,12 @@ func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
 	if _, err := reader.Responses.Peek(1); err != nil { // and nothing more of 20 MB
 		t.Fatal(err)
 	}
-	resp, response := ask(t, base, "POST /batch", `{"op":"counter.incr","key":"a"}`)
+	resp, response := ask(t, base, "POST /batch", large(`{"op":"counter.incr","key":"a"}`))
 	want(t, resp, response, 200, "")
 }
+
+// large pads a batch, so that it needs a slot.
+func large(batch string) string { return batch + strings.Repeat(" ", 5000) }
 
 const maxLines = 100_000 // of a batch
 

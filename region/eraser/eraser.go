@@ -31,7 +31,7 @@ type Store interface {
 // Deps holds the dependencies of an Eraser.
 type Deps struct {
 	Store   Store
-	Writer  handles.Writer
+	Writer  gc.Writer
 	Handles *handles.Handles
 	Tracker *position.Tracker
 	// EnsureRemovedFromStream reports whether the log entries up to the given position are gone from the files of the
@@ -155,7 +155,7 @@ func writesToAdvanceStage(view position.View, e store.Erasure, appliedWhenFinish
 
 // commitWrites commits writes. It ignores temporary rejections, because the next round generates these writes again.
 func (e *Eraser) commitWrites(ctx context.Context, writes []region.Write) error {
-	_, errs := e.Writer.DoAll(ctx, writes)
+	_, errs := e.Writer.DoInBackground(ctx, writes)
 	for _, err := range errs {
 		if err != nil && !errors.Is(err, region.ErrUnavailable) {
 			return err

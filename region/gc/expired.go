@@ -21,9 +21,10 @@ const (
 	// remoteExpiryGracePeriod is how long a region waits before it deletes an expired record whose expiry another
 	// region set. Normally that other region deletes the record first.
 	remoteExpiryGracePeriod = 30 * time.Second
-	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so maxTextBytesPerTx
+	// maxRecordsPerStep limits the deletions that one step passes to the writer, which commits them in slices.
+	// Texts are loaded completely, so maxTextBytesPerTx
 	// limits them too.
-	maxRecordsPerStep = 250
+	maxRecordsPerStep = 1000
 )
 
 // expiryJob deletes expired records through ordinary writes. There are three such jobs: for expiries that this region
@@ -35,6 +36,7 @@ const (
 type expiryJob struct {
 	*Collector
 	name           string
+	kind           store.GarbageKind
 	interval       time.Duration
 	pinnedKeysOnly bool          // true for the job that deletes records pinned to this region
 	gracePeriod    time.Duration // the extra wait before deleting; non-zero only in the job for expiries that other regions set
@@ -46,9 +48,9 @@ type expiryJob struct {
 
 func (c *Collector) newExpiryJobs() []*expiryJob {
 	return []*expiryJob{
-		{Collector: c, name: "expired", interval: time.Second},
-		{Collector: c, name: "expired_remote", interval: 5 * time.Second, gracePeriod: remoteExpiryGracePeriod},
-		{Collector: c, name: "expired_pinned", interval: time.Second, pinnedKeysOnly: true},
+		{Collector: c, name: "expired", kind: store.ExpiredHere, interval: time.Second},
+		{Collector: c, name: "expired_remote", kind: store.ExpiredElsewhere, interval: 5 * time.Second, gracePeriod: remoteExpiryGracePeriod},
+		{Collector: c, name: "expired_pinned", kind: store.ExpiredPinned, interval: time.Second, pinnedKeysOnly: true},
 	}
 }
 
@@ -110,7 +112,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	}
 	due, read, p := j.selectDueExpiries(ctx, view, page, seen)
 	p.HasMoreSteps = j.cursor.advance(page[:read], read == len(page) && read < j.pageSize)
-	j.pageSize = min(2*read, maxRowsPerTx)
+	j.pageSize, p.usedWriter = min(2*read, maxRowsPerTx), len(due) > 0
 	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.IsStatementError(err) {
 		p.HasMoreSteps, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {
@@ -159,7 +161,7 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecycleRow,
 	for i, expiry := range due {
 		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, BaseVersion: stable}
 	}
-	_, errs := j.Writer.DoAll(ctx, writes)
+	_, errs := j.Writer.DoInBackground(ctx, writes)
 	for i, err := range errs {
 		if err != nil {
 			j.cursor.rescanNextRound(due[i])
@@ -169,7 +171,14 @@ func (j *expiryJob) deleteRecords(ctx context.Context, due []store.LifecycleRow,
 	return failure
 }
 
-// estimateBlockedBacklog reports the backlog of a blocked job, estimated from one page of the oldest expired records.
+func (j *expiryJob) estimate(ctx context.Context) (all, collectable int, err error) {
+	view := j.Tracker.View()
+	q := store.GarbageQuery{Kind: j.kind, Pins: view.Pins(), Now: view.MedianClockTime()}
+	q.Cutoff, q.Stable = j.deletionCutoffs(view)
+	return j.Store.EstimateGarbage(ctx, q)
+}
+
+// estimateBlockedBacklog reports what a blocked job waits for, if one page of the oldest expired records has any of its own.
 func (j *expiryJob) estimateBlockedBacklog(ctx context.Context, view position.View, why string) (p Progress, err error) {
 	page, err := j.Store.ExpiredRecords(ctx, store.LifecycleRow{}, region.ExpiryAt(view.MedianClockTime()), rowsPerScanPage)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.LifecycleRow) bool { return !j.isResponsibleFor(view, e) }) {

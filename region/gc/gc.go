@@ -24,6 +24,7 @@ type Store interface {
 	FieldTombstones(ctx context.Context, after state.Member, limit int) ([]store.FieldTombstone, error)
 	ReleasedHandles(ctx context.Context, after string, limit int) ([]store.LifecycleRow, error)
 	TextsNeedingGC(ctx context.Context, after string, limit int) ([]string, error)
+	EstimateGarbage(ctx context.Context, q store.GarbageQuery) (all, collectable int, err error)
 	PreloadTexts(ctx context.Context, keys ...string) (size int, err error)
 
 	FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error)
@@ -35,8 +36,8 @@ type Store interface {
 
 // Writer is the region's writer. Its methods are documented in package writer.
 type Writer interface {
-	DoAll(ctx context.Context, writes []region.Write) ([]region.Result, []error)
-	Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error)
+	DoInBackground(ctx context.Context, writes []region.Write) ([]region.Result, []error)
+	Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took, nextSlice time.Duration, err error)
 }
 
 // Config holds the dependencies and settings of a Collector. It must not change after New.
@@ -58,8 +59,7 @@ type Config struct {
 // Run during each database session.
 type Collector struct {
 	Config
-	scheduler        scheduler
-	writerTimeBudget writerTimeBudget
+	scheduler scheduler
 
 	expiredRecordJobs  []*expiryJob
 	heavilyEditedTexts heavilyEditedTexts
@@ -72,7 +72,7 @@ type Collector struct {
 func New(cfg Config) *Collector {
 	cfg.TextHistoryRetention = cmp.Or(cfg.TextHistoryRetention, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), writerTimeBudget: writerTimeBudget{lock: make(chan struct{}, 1)}}
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger)}
 	c.heavilyEditedTexts.keys, c.expiredRecordJobs = map[string]bool{}, c.newExpiryJobs()
 	return c
 }
@@ -86,12 +86,12 @@ const lowPriorityJobInterval = 10 * time.Second
 func (c *Collector) Run(ctx context.Context, extraJobs ...Job) {
 	var jobs []Job
 	for _, e := range c.expiredRecordJobs {
-		jobs = append(jobs, Job{Name: e.name, Interval: e.interval, Step: e.step})
+		jobs = append(jobs, Job{Name: e.name, Interval: e.interval, Step: e.step, Estimate: e.estimate})
 	}
 	c.scheduler.run(ctx, slices.Concat(jobs, []Job{
-		{Name: "hidden_rows", Interval: time.Second, Step: (&softDeletedRowsJob{txRunner: c.newTxRunner()}).step},
-		{Name: "tombstones", Interval: lowPriorityJobInterval, Step: (&tombstoneJob{txRunner: c.newTxRunner()}).step},
-		{Name: "removed_fields", Interval: lowPriorityJobInterval, Step: (&fieldTombstoneJob{txRunner: c.newTxRunner()}).step},
+		{Name: "hidden_rows", Interval: time.Second, Step: (&softDeletedRowsJob{txRunner: c.newTxRunner()}).step, Estimate: c.estimator(store.HiddenRecords)},
+		{Name: "tombstones", Interval: lowPriorityJobInterval, Step: (&tombstoneJob{txRunner: c.newTxRunner()}).step, Estimate: c.estimator(store.RecordTombstones)},
+		{Name: "removed_fields", Interval: lowPriorityJobInterval, Step: (&fieldTombstoneJob{txRunner: c.newTxRunner()}).step, Estimate: c.estimator(store.RemovedFields)},
 		{Name: "released_handles", Interval: lowPriorityJobInterval, Step: (&releasedHandleJob{txRunner: c.newTxRunner()}).step},
 		{Name: "texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).step},
 		{Name: "edited_texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).collectHeavilyEdited},

@@ -45,7 +45,7 @@ func (j *softDeletedRowsJob) step(ctx context.Context) (Progress, error) {
 
 // findRecords loads the next page of records that have soft-deleted rows, restricted to one class.
 func (j *softDeletedRowsJob) findRecords(ctx context.Context) error {
-	page, err := j.Store.TombstonesWithUnpurgedRows(ctx, j.lastScanned, rowsPerScanPage)
+	page, err := j.Store.TombstonesWithUnpurgedRows(ctx, j.lastScanned, j.rowLimit/2)
 	if err != nil {
 		return err
 	}

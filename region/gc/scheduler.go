@@ -12,15 +12,16 @@ import (
 
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
 )
 
 const (
 	// stepTimeout is the default for Job.Timeout.
 	stepTimeout = 30 * time.Second
-	// maxStepLockHold is how long a running step prevents other jobs from starting a step. Jobs thus normally share one
+	// maxStepLockHold is how long the first step of a round prevents other rounds from starting. Idle jobs thus share one
 	// database connection, while a step that hangs delays the others only briefly.
 	maxStepLockHold = 50 * time.Millisecond
-	// maxStepPause bounds the pause between two steps of a round, and between two transactions.
+	// maxStepPause bounds the pause between two steps of a round.
 	maxStepPause = time.Second
 	// jobStallThreshold is how long a job must fail continuously before it is reported as a problem.
 	jobStallThreshold = 30 * time.Second
@@ -32,6 +33,8 @@ type Job struct {
 	Name string
 	// Step does a bounded amount of work. After an error it is called again within Interval.
 	Step func(ctx context.Context) (Progress, error)
+	// Estimate returns the size of the whole backlog, and of the part that can be collected now. It may be nil.
+	Estimate func(ctx context.Context) (all, collectable int, err error)
 	// Interval is the longest pause between two runs (rounds) of the job.
 	Interval time.Duration
 	// Timeout bounds a step. Defaults to 30s.
@@ -45,8 +48,9 @@ type Progress struct {
 	OldestGarbageAt time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor        string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	throttledTime time.Duration // the part of the step's duration that was already throttled, and needs no further pause
-	failingSince  time.Time     // the start of the current series of failures; zero if this step succeeded
+	usedWriter   bool
+	collectable  schedule.Backlog
+	failingSince time.Time // the start of the current series of failures; zero if this step succeeded
 }
 
 // AddBacklogItem counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
@@ -60,7 +64,7 @@ func (p *Progress) AddBacklogItem(since time.Time) {
 // scheduler runs each job in a goroutine of its own, and keeps its last Progress.
 type scheduler struct {
 	logger   *slog.Logger
-	stepLock chan struct{} // a semaphore that lets one job step run at a time; a slow step releases it after maxStepLockHold
+	stepLock chan struct{} // a semaphore that lets one round start at a time; a slow step releases it after maxStepLockHold
 
 	mu           sync.Mutex
 	lastProgress map[string]Progress // the latest result of each job, by name
@@ -85,12 +89,13 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	all.Wait()
 }
 
-// runJob runs a job until ctx is cancelled. Between the steps of one round it pauses for as long as the last step took,
-// to limit the load. Rounds begin at multiples of job.Interval after start, so that an idle region wakes up once for
+// runJob runs a job until ctx is cancelled. The writer paces the steps that use it. After any other step
+// of a round, the job pauses for as long as that took. Rounds begin at multiples of job.Interval after start, so that an idle region wakes up once for
 // all jobs.
 func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
-	for failed := false; ctx.Err() == nil; {
-		p, took, err := s.runStep(ctx, job)
+	var meter backlogMeter
+	for failed, inRound := false, false; ctx.Err() == nil; {
+		p, took, err := s.runStep(ctx, job, inRound)
 		switch {
 		case ctx.Err() != nil:
 			return
@@ -99,32 +104,38 @@ func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 		case err == nil && failed:
 			s.logger.Info("a job of the garbage collector works again", "job", job.Name)
 		}
-		failed = err != nil
-		s.recordProgress(job.Name, p, err)
-		pause := job.Interval - time.Since(start)%job.Interval
-		if failed {
-			pause = min(job.Interval, maxStepPause)
-		} else if p.HasMoreSteps {
-			pause = min(took-p.throttledTime, maxStepPause)
+		if failed, inRound = err != nil, p.HasMoreSteps; failed {
+			meter = backlogMeter{}
 		}
-		poll.Sleep(ctx, pause)
+		isBehind := !failed && meter.update(ctx, job, time.Now().Add(-took), &p)
+		s.recordProgress(job.Name, p, err)
+		switch {
+		case failed:
+			poll.Sleep(ctx, min(job.Interval, maxStepPause))
+		case p.HasMoreSteps && p.usedWriter:
+		case p.HasMoreSteps || isBehind:
+			poll.Sleep(ctx, min(took, maxStepPause))
+		default:
+			poll.Sleep(ctx, job.Interval-time.Since(start)%job.Interval)
+		}
 	}
 }
 
-func (s *scheduler) runStep(ctx context.Context, job Job) (p Progress, took time.Duration, err error) {
-	select {
-	case s.stepLock <- struct{}{}:
-	case <-ctx.Done():
-		return p, 0, ctx.Err()
+func (s *scheduler) runStep(ctx context.Context, job Job, inRound bool) (p Progress, took time.Duration, err error) {
+	if !inRound {
+		select {
+		case s.stepLock <- struct{}{}:
+		case <-ctx.Done():
+			return p, 0, ctx.Err()
+		}
+		release := sync.OnceFunc(func() { <-s.stepLock })
+		defer release()
+		defer time.AfterFunc(maxStepLockHold, release).Stop()
 	}
-	release := func() { <-s.stepLock }
-	timer, begun := time.AfterFunc(maxStepLockHold, release), time.Now()
+	begun := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(job.Timeout, stepTimeout))
 	defer cancel()
 	p, err = job.Step(ctx)
-	if timer.Stop() {
-		release()
-	}
 	return p, time.Since(begun), err
 }
 

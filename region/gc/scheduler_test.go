@@ -17,7 +17,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-func schedule(t *testing.T, jobs ...Job) *scheduler {
+func startJobs(t *testing.T, jobs ...Job) *scheduler {
 	s := new(newScheduler(slog.New(slog.DiscardHandler)))
 	go s.run(t.Context(), jobs)
 	return s
@@ -31,7 +31,7 @@ func TestScheduler_PausesAreBounded(t *testing.T) {
 	}{{}, {more: true}, {err: errors.New("failed")}} {
 		synctest.Test(t, func(t *testing.T) {
 			var steps atomic.Int64
-			schedule(t, Job{Interval: time.Second, Step: func(ctx context.Context) (Progress, error) {
+			startJobs(t, Job{Interval: time.Second, Step: func(ctx context.Context) (Progress, error) {
 				steps.Add(1)
 				poll.Sleep(ctx, 8*time.Second)
 				return Progress{HasMoreSteps: end.more}, end.err
@@ -47,7 +47,7 @@ func TestScheduler_PausesAreBounded(t *testing.T) {
 func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var steps atomic.Int64
-		s := schedule(t,
+		s := startJobs(t,
 			Job{Name: "busy", Interval: time.Second, Step: func(ctx context.Context) (Progress, error) {
 				poll.Sleep(ctx, 10*time.Millisecond)
 				return Progress{HasMoreSteps: true, Backlog: 7}, nil
@@ -78,7 +78,7 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		repaired := time.Now().Add(50 * time.Second)
-		s := schedule(t, Job{Name: "logs", Interval: time.Second, Step: func(context.Context) (Progress, error) {
+		s := startJobs(t, Job{Name: "logs", Interval: time.Second, Step: func(context.Context) (Progress, error) {
 			if time.Now().Before(repaired) {
 				return Progress{}, errors.New("permission denied")
 			}

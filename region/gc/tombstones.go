@@ -81,7 +81,7 @@ func (j *tombstoneJob) removeOrphanedExpiries(ctx context.Context, page []store.
 		}
 	}
 	for some := range slices.Chunk(writes, maxRecordsPerStep) {
-		_, errs := j.Writer.DoAll(ctx, some)
+		_, errs := j.Writer.DoInBackground(ctx, some)
 		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.IsStatementError(err)) { // temporary rejections are retried in the next round
 			return err
 		}

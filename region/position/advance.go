@@ -39,7 +39,19 @@ func (t *Tracker) RecordCommit(l *LocalState) {
 	}
 }
 
+// RecordChecksums must precede RecordCommit if the commit has appended several entries. A peer may acknowledge any of them.
+func (t *Tracker) RecordChecksums(appended []*region.Entry) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, e := range appended {
+		t.recentChecksums.add(e.Origin, region.LogHead{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum})
+	}
+}
+
 func (t *Tracker) recordLocalState(l *LocalState) {
+	for _, p := range t.peers {
+		p.lag.recordHead(l)
+	}
 	t.local, t.deliveries.commitInDoubt = l, false
 	t.recentChecksums.add(l.Origin, l.Head)
 	t.recordHeartbeat()

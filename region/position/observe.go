@@ -48,6 +48,7 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	}
 	if t.local != nil {
 		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
+		p.lag.recordReport(&r, t.local, v.monotonicNow)
 		p.headHistory = p.headHistory.samplesAfter(r.Origin, t.local.Applied[r.Origin])
 	}
 	p.clock.updateEstimate(r, t.self, t.now())

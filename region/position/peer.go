@@ -44,6 +44,7 @@ type peer struct {
 	// no harm. They are reset when the peer restarts or loses entries.
 	stored      crdt.Vector
 	applied     crdt.Vector
+	lag         peerLag
 	stability   causalStability
 	clock       peerClock
 	headHistory logHeadHistory // when the peer's own log reached each position, by the peer's clock

@@ -8,7 +8,6 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region/state"
-	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // classes are a cache with tables of some classes.
@@ -20,7 +19,7 @@ type classes struct {
 }
 
 func newClasses() *classes {
-	c := &classes{}
+	c := &classes{Cache: Cache{MaxBytes: 8 << 20}}
 	registers := ValueOps[crdt.Register]{Measure: func(r crdt.Register) (rows, bytes int) {
 		if r.Empty() {
 			return 0, 0
@@ -35,7 +34,7 @@ func newClasses() *classes {
 
 func newShared() *classes {
 	c := newClasses()
-	c.EnableReaders()
+	c.EnableReaders(nil)
 	return c
 }
 
@@ -63,7 +62,7 @@ func TestCache_IsReadWhileItIsShared(t *testing.T) {
 		if got, known := read(); known {
 			t.Errorf("before it is shared a reader has %q", got)
 		}
-		c.EnableReaders()
+		c.EnableReaders(nil)
 		if got, known := read(); !known || got != value {
 			t.Errorf("a reader has %q, %t, want %q", got, known, value)
 		}
@@ -118,20 +117,19 @@ func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 		"a commit after the query": {after: func(c *classes) { c.Update(commit, nil) }, want: "2"},
 		"a commit, and somebody else asked after it": {meanwhile: func(c *classes) {
 			c.Update(commit, nil)
-			c.Prefs.acquireLease([]string{"k"})
+			c.Prefs.Lease([]string{"k"})
 		}},
 		"another session": {meanwhile: func(c *classes) {
 			c.Clear()
-			c.EnableReaders()
+			c.EnableReaders(nil)
 		}},
 	} {
 		cache := newShared()
-		_, _ = cache.Prefs.Load([]string{"k"}, func() (Rows[crdt.Register], error) {
-			if c.meanwhile != nil {
-				c.meanwhile(cache)
-			}
-			return before, nil
-		})
+		end := cache.Prefs.Lease([]string{"k"})
+		if c.meanwhile != nil {
+			c.meanwhile(cache)
+		}
+		end(before, nil)
 		if c.after != nil {
 			c.after(cache)
 		}
@@ -144,7 +142,7 @@ func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 
 // load has a reader find that the database has no rows of keys.
 func load(c *classes, keys ...string) {
-	_, _ = c.Prefs.Load(keys, func() (Rows[crdt.Register], error) { return nil, nil })
+	c.Prefs.Lease(keys)(nil, nil)
 }
 
 // Of a key that is cached all members are, until they are too many.
@@ -196,33 +194,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 	if o, known := c.Prefs.get("small"); !known || o.get("f").Empty() {
 		t.Error("the small one was evicted")
 	}
-	if c.Prefs.youngGenerationBytes > 2*maxRecordBytes {
-		t.Errorf("%d bytes are kept", c.Prefs.youngGenerationBytes)
-	}
-}
-
-// What is cached is bounded in bytes, whatever the rows; the rows used last are among it.
-func TestTable_IsBounded(t *testing.T) {
-	tier.WithoutRaceDetector(t)
-	c := newClasses()
-	c.Update(profiles("x", "often"), nil)
-	for i := range 6000 {
-		value := strings.Repeat("v", i%8<<10)
-		for round := range 2 { // the second one is of a row that is there
-			c.Update(profiles(value[:len(value)>>round], string(rune('a'+i%26))+strings.Repeat("k", i/26)), nil)
-		}
-		if missing := c.Profile.FillFromCache(map[string]*state.RowChange[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
-			t.Fatalf("after %d rows the one that is used all the time was evicted", i)
-		}
-		total := 0
-		for key, o := range c.Profile.youngGeneration {
-			total += keyOverheadBytes + len(key) + c.Profile.newRecord(o.rows).bytes
-		}
-		if total != c.Profile.youngGenerationBytes || total > maxCacheGenerationBytes {
-			t.Fatalf("after %d rows the young ones have %d bytes, %d by its count, of at most %d", i, total, c.Profile.youngGenerationBytes, maxCacheGenerationBytes)
-		}
-	}
-	if len(c.Profile.oldGeneration) == 0 {
-		t.Error("6,000 rows of some 2 KiB fit into one generation")
+	if c.Stats().Bytes > 2*maxRecordBytes {
+		t.Errorf("%d bytes are kept", c.Stats().Bytes)
 	}
 }

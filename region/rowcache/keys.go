@@ -1,6 +1,10 @@
 package rowcache
 
-import "github.com/bits-and-blooms/bloom/v3"
+import (
+	"sync"
+
+	"github.com/bits-and-blooms/bloom/v3"
+)
 
 const (
 	// initialFilterCapacity is the number of keys for which the first Bloom filter of a keyFilter is sized.
@@ -14,9 +18,10 @@ const (
 // previous one.
 type keyFilter struct {
 	filters                []*bloom.BloomFilter
-	freeCapacity           int    // the number of keys that still fit into the last filter
-	scannedUpTo            string // the last key that the initial scan of the table has added
-	scanComplete           bool   // true once the scan has added all keys of the table
+	freeCapacity           int // the number of keys that still fit into the last filter
+	lastCapacity           int
+	scan                   *KeyScan // nil until the scan of the table has begun
+	scanComplete           bool     // true once the scan has added all keys of the table
 	keysAdded, rowsDeleted int
 }
 
@@ -25,11 +30,15 @@ func (s *keyFilter) add(key string) {
 		return
 	}
 	if s.freeCapacity == 0 {
-		s.freeCapacity = initialFilterCapacity << len(s.filters)
-		s.filters = append(s.filters, bloom.NewWithEstimates(uint(s.freeCapacity), falsePositiveRate))
+		s.grow(max(initialFilterCapacity, 2*s.lastCapacity))
 	}
 	s.freeCapacity, s.keysAdded = s.freeCapacity-1, s.keysAdded+1
 	s.filters[len(s.filters)-1].AddString(key)
+}
+
+func (s *keyFilter) grow(capacity int) {
+	s.freeCapacity, s.lastCapacity = capacity, capacity
+	s.filters = append(s.filters, bloom.NewWithEstimates(uint(capacity), falsePositiveRate))
 }
 
 // recordDeletion counts a deleted row. Keys cannot be removed from a Bloom filter, so the filter is rebuilt once most
@@ -55,20 +64,48 @@ func (s *keyFilter) knownEmpty() bool { return s.scanComplete && s.keysAdded == 
 
 func (s *keyFilter) knownAbsent(key string) bool { return s.scanComplete && !s.mayContain(key) }
 
-// KeyScanPosition returns the key after which the scan that fills the Bloom filter must continue. more is false if the
-// scan is complete.
-func (t *Table[K, R]) KeyScanPosition() (after string, more bool) {
-	return t.existingKeys.scannedUpTo, !t.existingKeys.scanComplete
+// KeyScan fills the Bloom filter of a table with the keys that are stored. Commits add theirs meanwhile.
+type KeyScan struct {
+	mu     *sync.Mutex
+	filter *keyFilter
 }
 
-// AddKeysToFilter adds the next page of the table's keys to the Bloom filter.
-func (t *Table[K, R]) AddKeysToFilter(keys []string, isLastPage bool) {
+// BeginKeyScan returns a new scan if the filter needs one, and otherwise nil.
+func (t *Table[K, R]) BeginKeyScan() *KeyScan {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
+	if t.existingKeys.scan != nil || !t.cache.readersEnabled {
+		return nil
+	}
+	t.existingKeys.scan = &KeyScan{&t.cache.mu, &t.existingKeys}
+	return t.existingKeys.scan
+}
+
+// IsCurrent reports whether the filter has not been reset since the scan began. If it has, the scan has no effect.
+func (s *KeyScan) IsCurrent() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.filter.scan == s
+}
+
+// Reserve sizes the filter for an estimated number of keys, and for half as many again.
+func (s *KeyScan) Reserve(keys int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.filter.scan == s && keys > initialFilterCapacity {
+		s.filter.grow(keys + keys/2)
+	}
+}
+
+// Add adds the next page of the table's keys. Every commit that its query has seen must have been passed to Cache.Update.
+func (s *KeyScan) Add(keys []string, isLastPage bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.filter.scan != s {
+		return
+	}
 	for _, key := range keys {
-		t.existingKeys.add(key)
+		s.filter.add(key)
 	}
-	if t.existingKeys.scanComplete = isLastPage; !isLastPage {
-		t.existingKeys.scannedUpTo = keys[len(keys)-1]
-	}
+	s.filter.scanComplete = isLastPage
 }

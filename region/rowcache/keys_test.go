@@ -44,3 +44,24 @@ func TestKeySet_BeginsAnewWhenMostAreDeleted(t *testing.T) {
 		}
 	}
 }
+
+func TestKeyScan_HasNoEffectAfterTheCacheWasCleared(t *testing.T) {
+	c := newShared()
+	old := c.Profile.BeginKeyScan()
+	if c.Profile.BeginKeyScan() != nil {
+		t.Error("two scans run at once")
+	}
+	c.Clear()
+	c.EnableReaders(nil)
+	current := c.Profile.BeginKeyScan()
+	if old.Add(nil, true); old.IsCurrent() || c.Profile.Has("k") {
+		t.Error("the scan of an earlier session has completed the filter")
+	}
+	current.Reserve(3 * initialFilterCapacity)
+	for i := range 4 * initialFilterCapacity {
+		current.Add([]string{fmt.Sprint(i)}, true)
+	}
+	if n := len(c.Profile.existingKeys.filters); n != 1 || !c.Profile.Has("k") {
+		t.Errorf("a filter of the estimated size has %d parts, and knows that k is absent: %t", n, c.Profile.Has("k"))
+	}
+}

@@ -40,11 +40,11 @@ type Row[R any] = state.NamedRow[R]
 // Rows maps keys to all of their rows, sorted by name.
 type Rows[R any] map[string][]Row[R]
 
+// Get returns the named row of key, or the zero value if there is none.
+func (r Rows[R]) Get(key, name string) R { return cachedRecord[R]{rows: r[key]}.get(name) }
+
 // cachedRecord holds all rows of one key. If they exceed the size limits it holds none, and tooLarge is set.
 type cachedRecord[R any] struct {
-	// key is the cache's own copy of the key. Assigning to a map replaces the stored key, and the caller's string would
-	// keep a whole log entry in memory.
-	key      string
 	rows     []Row[R] // sorted by name
 	bytes    int
 	tooLarge bool

@@ -78,7 +78,7 @@ func (s *SetSizes) Update(rows *state.Rows, commit int64) {
 
 // countIfMember returns 1 if one of a tag's adds is not deleted, and 0 otherwise.
 func countIfMember(adds crdt.Dots, l *state.Lifecycle) int {
-	if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !l.IsSoftDeleted(add) }) {
+	if l.HasLiveAdd(adds) {
 		return 1
 	}
 	return 0

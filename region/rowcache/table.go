@@ -9,21 +9,16 @@ import (
 )
 
 const (
-	// maxCacheGenerationBytes is the maximum size of each of the two maps, young and old, with which a Table
-	// approximates LRU eviction.
-	maxCacheGenerationBytes = 3 << 20
 	// maxRecordBytes is the maximum size of the cached rows of one key. A larger record would evict many others.
-	maxRecordBytes = maxCacheGenerationBytes / 16
+	maxRecordBytes = 192 << 10
 	// keyOverheadBytes is the memory in bytes that a cached key uses in addition to the key string.
-	keyOverheadBytes = 64
+	keyOverheadBytes = 160
 	// maxWholeRecordLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
 	maxWholeRecordLoads = 16
 )
 
 // Table caches the rows of one class. It holds either all rows of a key or none, and also knows which keys have no
 // rows. K identifies a row: it is a key or a state.Member.
-//
-// Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
 	cache            *Cache
 	selectRowChanges func(*state.Rows) map[K]*state.RowChange[R] // selects the rows of this table's data class from a transaction
@@ -31,10 +26,14 @@ type Table[K comparable, R any] struct {
 	valueOps         ValueOps[R]
 	oneRowPerKey     bool // true if each key has only one row
 
-	youngGeneration, oldGeneration map[string]cachedRecord[R]
-	youngGenerationBytes           int
-	existingKeys                   keyFilter
-	leases                         cacheFillLeases
+	records      map[string]*recordSlot[R]
+	existingKeys keyFilter
+	leases       cacheFillLeases
+}
+
+type recordSlot[R any] struct {
+	slot
+	cachedRecord[R]
 }
 
 // NewKeyTable adds a table to c for a class that has one row per key.
@@ -54,7 +53,7 @@ func NewMemberTable[R any](c *Cache, selectRowChanges func(*state.Rows) map[stat
 }
 
 func (t *Table[K, R]) clear() {
-	t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedRecord[R]{}, nil, 0
+	t.records = map[string]*recordSlot[R]{}
 	t.existingKeys = keyFilter{}
 	t.leases.clear()
 }
@@ -77,7 +76,13 @@ func (t *Table[K, R]) FillFromCache(readSet map[K]*state.RowChange[R]) (missing 
 	}
 	for name, cell := range readSet {
 		m := t.memberOfKey(name)
-		o, known := t.get(m.Key)
+		s := t.records[m.Key]
+		o, known := t.contentOf(s, m.Key)
+		if isHit := s != nil && !s.tooLarge && (s.lastCommit != 0 || s.reused); isHit {
+			t.cache.stats.Hits++
+		} else if s != nil || !known {
+			t.cache.stats.Misses++
+		}
 		if known && !o.tooLarge {
 			row := o.get(m.Name)
 			cell.Old, cell.New = row, copyWith(t.valueOps.CloneForWrite, row)
@@ -121,14 +126,15 @@ func (t *Table[K, R]) SharedRows(key string) (rows []Row[R], cached, tooLarge bo
 // also caches the records that were loaded completely.
 func (t *Table[K, R]) FillMissing(missing CacheMisses[R], found Rows[R]) {
 	for i, cell := range missing.unfilledRows {
-		row := cachedRecord[R]{rows: found[missing.Keys[i]]}.get(missing.MemberNames[i])
+		row := found.Get(missing.Keys[i], missing.MemberNames[i])
 		cell.Old, cell.New = row, copyWith(t.valueOps.CloneForWrite, row)
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range missing.KeysToLoadFully {
-		t.put(key, t.newRecord(found[key]))
+		t.put(t.records[key], key, t.newRecord(found[key]))
 	}
+	t.cache.shrink()
 }
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
@@ -139,84 +145,44 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 		}
 		m := t.memberOfKey(name)
 		t.leases.revoke(m.Key)
-		o, known := t.get(m.Key)
+		s := t.records[m.Key]
+		o, known := t.contentOf(s, m.Key)
+		if s == nil && known && n == 0 { // The Bloom filter answers for this key.
+			continue
+		}
 		if was, _ := t.valueOps.Measure(cell.Old); n == 0 && was > 0 {
 			t.existingKeys.recordDeletion()
 		} else if n > 0 && len(o.rows) == 0 {
 			t.existingKeys.add(m.Key)
 		}
 		if known || t.oneRowPerKey {
-			t.put(m.Key, t.withRow(o, m.Name, cell.New))
+			t.put(s, m.Key, t.withRow(o, m.Name, cell.New)).noteCommit(t.cache.commits)
 		}
 	}
 }
 
-// Read calls visit for each row of key in name order, and reports whether the key is cached. visit must not modify the
-// rows.
-func (t *Table[K, R]) Read(key string, visit func(name string, row R)) bool {
-	t.cache.mu.Lock()
-	defer t.cache.mu.Unlock()
-	if !t.cache.readersEnabled {
-		return false
-	}
-	o, known := t.get(key)
-	if !known || o.tooLarge {
-		return false
-	}
-	for _, r := range o.rows {
-		visit(r.Name, r.Value)
-	}
-	return true
-}
-
-// Load calls query, which must read all rows of keys from the database, and caches and returns the result. query must
-// not observe a commit that has not yet been passed to Cache.Update.
-func (t *Table[K, R]) Load(keys []string, query func() (Rows[R], error)) (Rows[R], error) {
-	lease := t.acquireLease(keys)
-	found, err := query()
-	t.cacheAndReleaseLease(lease, keys, found, err)
-	return found, err
-}
-
-func (t *Table[K, R]) acquireLease(keys []string) (id uint64) {
-	t.cache.mu.Lock()
-	defer t.cache.mu.Unlock()
-	if !t.cache.readersEnabled {
-		return 0
-	}
-	return t.leases.acquire(keys)
-}
-
-func (t *Table[K, R]) cacheAndReleaseLease(id uint64, keys []string, found Rows[R], err error) {
-	t.cache.mu.Lock()
-	defer t.cache.mu.Unlock()
-	for _, key := range keys {
-		if t.leases.release(id, key) && err == nil {
-			t.put(key, t.newRecord(found[key]))
-		}
-	}
-}
-
-// get returns the cached rows of key, and promotes them to the young generation. known is also true if the key
-// certainly has no rows.
+// get returns the cached rows of key. known is also true if the key certainly has no rows.
 func (t *Table[K, R]) get(key string) (o cachedRecord[R], known bool) {
-	if o, known = t.youngGeneration[key]; !known {
-		if o, known = t.oldGeneration[key]; known {
-			t.put(key, o)
-		}
-	}
-	return o, known || t.existingKeys.knownAbsent(key)
+	return t.contentOf(t.records[key], key)
 }
 
-func (t *Table[K, R]) put(key string, o cachedRecord[R]) {
-	was, there := t.youngGeneration[key]
-	if o.key = was.key; !there {
-		o.key = strings.Clone(key)
-		t.youngGenerationBytes += keyOverheadBytes + len(key)
+// contentOf is like get for a caller that has looked up the key's slot, which may be nil.
+func (t *Table[K, R]) contentOf(s *recordSlot[R], key string) (o cachedRecord[R], known bool) {
+	if s == nil {
+		return o, t.existingKeys.knownAbsent(key)
 	}
-	t.youngGeneration[o.key] = o
-	t.youngGenerationBytes += o.bytes - was.bytes
-	if t.youngGenerationBytes > maxCacheGenerationBytes {
-		t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = make(map[string]cachedRecord[R], len(t.youngGeneration)), t.youngGeneration, 0
-	}
+	return s.cachedRecord, true
 }
+
+// put stores o in the key's slot s, which it creates if s is nil. The caller must shrink the cache afterwards.
+func (t *Table[K, R]) put(s *recordSlot[R], key string, o cachedRecord[R]) *recordSlot[R] {
+	if s == nil {
+		s = &recordSlot[R]{slot: slot{key: strings.Clone(key), table: t}}
+		t.records[s.key] = s
+	}
+	s.cachedRecord = o
+	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+o.bytes)
+	return s
+}
+
+func (t *Table[K, R]) evict(key string) { delete(t.records, key) }

@@ -1,21 +1,23 @@
 package rowcache
 
 import (
+	"strings"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// maxTextGenerationBytes is the maximum size of one cache generation of texts. It exceeds maxCacheGenerationBytes because
-// documents are large and slow to reload.
-const maxTextGenerationBytes = 32 << 20
-
 // TextCache caches the mutable document of each text for the writer, and its last committed string for readers.
 type TextCache struct {
-	cache                          *Cache
-	youngGeneration, oldGeneration map[string]cachedText
-	youngGenerationBytes           int
-	leases                         cacheFillLeases
+	cache  *Cache
+	texts  map[string]*textSlot
+	leases cacheFillLeases
+}
+
+type textSlot struct {
+	slot
+	cached cachedText
 }
 
 type cachedText struct {
@@ -102,6 +104,7 @@ func (t *TextCache) Load(keys []string, query func(missing []string) (map[string
 			t.put(key, c)
 		}
 	}
+	t.cache.shrink()
 	return size, err
 }
 
@@ -117,28 +120,33 @@ func (t *TextCache) update(rows *state.Rows, at crdt.Vector) {
 			continue
 		}
 		t.put(key, newCachedText(doc, at))
+		t.texts[key].noteCommit(t.cache.commits)
 	}
 }
 
-// get returns the cached text of key, and promotes it to the young generation.
+// get returns the cached text of key. A long text always counts as reused, because it is slow to load again.
 func (t *TextCache) get(key string) (c cachedText, known bool) {
-	if c, known = t.youngGeneration[key]; !known {
-		if c, known = t.oldGeneration[key]; known {
-			t.put(key, c)
-		}
+	s := t.texts[key]
+	if s == nil {
+		return c, false
 	}
-	return c, known
+	s.reused = s.lastCommit != 0 || s.size > maxRecordBytes
+	return s.cached, true
 }
 
 func (t *TextCache) put(key string, c cachedText) {
-	t.youngGenerationBytes += c.size - t.youngGeneration[key].size
-	t.youngGeneration[key] = c
-	if t.youngGenerationBytes > maxTextGenerationBytes {
-		t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedText{key: c}, t.youngGeneration, c.size
+	s := t.texts[key]
+	if s == nil {
+		s = &textSlot{slot: slot{key: strings.Clone(key), table: t}}
+		t.texts[s.key] = s
 	}
+	s.cached, s.reused = c, s.reused || c.size > maxRecordBytes
+	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+c.size)
 }
 
+func (t *TextCache) evict(key string) { delete(t.texts, key) }
+
 func (t *TextCache) clear() {
-	t.youngGeneration, t.oldGeneration, t.youngGenerationBytes = map[string]cachedText{}, nil, 0
+	t.texts = map[string]*textSlot{}
 	t.leases.clear()
 }

@@ -1,7 +1,6 @@
 package rowcache
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -57,9 +56,6 @@ func TestTexts_CountOnce(t *testing.T) {
 func TestTexts_AreReadWhileTheyChange(t *testing.T) {
 	c := newShared()
 	d := newText(c, "k", 1)
-	for i := 0; c.Text.oldGeneration == nil; i++ { // k becomes old
-		newText(c, fmt.Sprint(i), 100_000)
-	}
 	read := make(chan string)
 	go func() {
 		value, _, _ := c.Text.Read("k")
@@ -90,7 +86,7 @@ func TestTexts_LoadLosesToACommit(t *testing.T) {
 	load(func() {
 		newText(c, "k", 1)
 		c.Clear()
-		c.EnableReaders()
+		c.EnableReaders(nil)
 	})
 	if _, _, known := c.Text.Read("k"); known {
 		t.Error("a text is cached from before the session")

@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -20,7 +21,7 @@ const (
 	WallClock ClockMode = "wall"
 )
 
-// Plan turns a group of local writes into the events of one log entry. It applies each event immediately, so that later
+// Plan turns a group of local writes into the events of log entries. It applies each event immediately, so that later
 // writes in the group see its effect.
 type Plan struct {
 	*Tx
@@ -51,6 +52,18 @@ func (p *Plan) VectorAfterCommit() crdt.Vector {
 		v[p.Entry.Origin] = p.Entry.Seq
 	}
 	return v
+}
+
+// EndEntry returns the entry so far, which must have events. Further writes go into the next entry of the log, which
+// must be committed in the same transaction.
+func (p *Plan) EndEntry() *region.Entry {
+	e := p.Entry
+	p.Entry = region.Entry{
+		Origin: e.Origin, Seq: e.Seq + 1, Deps: p.VectorAfterCommit(), FirstOrdinal: e.LastOrdinal() + 1, CommittedAt: e.CommittedAt,
+		Events: e.Events[len(e.Events):],
+	}
+	e.Events = slices.Clip(e.Events)
+	return &e
 }
 
 // PlanWrite turns one write into events, and applies them to the in-memory rows. After any error other than

@@ -47,6 +47,11 @@ func (tagRules) apply(c *Tx, ev *region.Event, at crdt.Meta, deps crdt.Vector) (
 	return remainsIdentifiable
 }
 
+// HasLiveAdd reports whether one of a tag's additions is not soft-deleted, so that the tag is in its set.
+func (l *Lifecycle) HasLiveAdd(adds crdt.Dots) bool {
+	return slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !l.IsSoftDeleted(add) })
+}
+
 // recordDroppedTagAdds counts dropped additions of a tag in the ledger, under the given reason. It ignores additions
 // that other regions made.
 func (c *Tx) recordDroppedTagAdds(dropped crdt.Dots, verdict crdt.Verdict) {

@@ -8,16 +8,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
 const (
-	// maxConcurrentQueriesPerTable is how many read queries may run at once on the table of one data class.
-	maxConcurrentQueriesPerTable = 2
-	readTimeout                  = 5 * time.Second
+	// maxWarmQueriesPerTable is how many read queries may run at once on one table while its data is in memory. On cold
+	// data, the size of the pool is the limit.
+	maxWarmQueriesPerTable = 2
+	readTimeout            = 5 * time.Second
 )
 
 // readBatcher reads the rows of one data class from the cache, and coalesces concurrent cache misses into one query. An
@@ -44,6 +44,7 @@ type readBatch[R any] struct {
 
 // forEachRow calls visit for each row of the record under key, ordered by tag or field name.
 func (r *readBatcher[K, R]) forEachRow(ctx context.Context, key string, visit func(name string, row R)) error {
+	r.store.requests.note()
 	if r.cache != nil && r.cache.Read(key, visit) {
 		return nil
 	}
@@ -66,7 +67,7 @@ func (r *readBatcher[K, R]) enqueue(key string) *readBatch[R] {
 		r.pendingBatch = &readBatch[R]{keys: map[string]bool{}, done: make(chan struct{})}
 	}
 	r.pendingBatch.keys[key] = true
-	if r.runningQueries < maxConcurrentQueriesPerTable {
+	if r.runningQueries < maxWarmQueriesPerTable || r.runningQueries < r.store.poolSize && r.store.cold.isCold() {
 		r.runningQueries++
 		go r.run()
 	}
@@ -77,13 +78,7 @@ func (r *readBatcher[K, R]) enqueue(key string) *readBatch[R] {
 func (r *readBatcher[K, R]) run() {
 	for b := r.takePending(); b != nil; b = r.takePending() {
 		ctx, cancel := context.WithTimeout(context.Background(), readTimeout)
-		keys := slices.Collect(maps.Keys(b.keys))
-		query := func() (rowcache.Rows[R], error) { return r.query(ctx, keys) }
-		if r.cache != nil {
-			b.rows, b.err = r.cache.Load(keys, query)
-		} else {
-			b.rows, b.err = query()
-		}
+		b.rows, b.err = r.query(ctx, slices.Collect(maps.Keys(b.keys)))
 		cancel()
 		close(b.done)
 	}
@@ -100,16 +95,16 @@ func (r *readBatcher[K, R]) takePending() *readBatch[R] {
 }
 
 func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found rowcache.Rows[R], err error) {
-	err = r.store.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
-		batch := &pgx.Batch{}
-		batch.Queue(r.selectByKeysSQL, keys).Query(func(rows pgx.Rows) (err error) {
-			found, err = collectByKey(rows, r.scan)
-			return err
-		})
-		batch.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &commits) })
-		return session, commits, r.store.pool.SendBatch(ctx, batch).Close()
+	if r.cache != nil {
+		end := r.cache.Lease(keys)
+		defer func() { end(found, err) }()
+	}
+	batch := &pgx.Batch{}
+	batch.Queue(r.selectByKeysSQL, keys).Query(func(rows pgx.Rows) (err error) {
+		found, err = collectByKey(rows, r.scan)
+		return err
 	})
-	if err != nil {
+	if err := r.store.readDurable(ctx, batch, r.store.cold.takeSample()); err != nil {
 		return nil, fmt.Errorf("read rows: %w", WrapAsNothingWritten(err))
 	}
 	return found, nil

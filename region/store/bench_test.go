@@ -99,7 +99,7 @@ func (r *stage) groupCommit(b *testing.B, group []region.Write, took *parts) {
 	merged := time.Now()
 	took.merge += merged.Sub(read)
 
-	r.commit(b, &store.Commit{LocalEntry: &p.Entry, Rows: rows, LedgerDelta: &p.Ledger})
+	r.commit(b, &store.Commit{LocalEntries: []*region.Entry{&p.Entry}, Rows: rows, LedgerDelta: &p.Ledger})
 	took.commit += time.Since(merged)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
@@ -13,7 +14,7 @@ import (
 
 // Commit holds the changes of one writer transaction.
 type Commit struct {
-	LocalEntry      *region.Entry                      // encoded new entry of the region's own log; nil if there is none
+	LocalEntries    []*region.Entry                    // encoded new entries of the region's own log
 	ReceivedEntries []*region.Entry                    // log entries received from other regions, to be stored even if not yet applied
 	Positions       map[crdt.Origin]region.LogProgress // new positions of the logs that advanced
 	Rows            *state.Rows
@@ -24,10 +25,15 @@ type Commit struct {
 
 // entries returns all log entries that the commit stores, local and remote.
 func (c *Commit) entries() []*region.Entry {
-	if c.LocalEntry == nil {
-		return c.ReceivedEntries
+	return append(slices.Clip(c.LocalEntries), c.ReceivedEntries...)
+}
+
+// LastLocalEntry returns the new end of the region's own log, or nil if the commit appends nothing.
+func (c *Commit) LastLocalEntry() *region.Entry {
+	if len(c.LocalEntries) == 0 {
+		return nil
 	}
-	return append([]*region.Entry{c.LocalEntry}, c.ReceivedEntries...)
+	return c.LocalEntries[len(c.LocalEntries)-1]
 }
 
 // Commit writes c in one transaction and one round trip, and returns once the transaction is durable (I1). It returns
@@ -46,8 +52,8 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	next := w.head
 	next.MaxPurgedStamp = max(next.MaxPurgedStamp, c.MaxPurgedStamp)
 	next.CommitCount, next.MaxAppliedFormat = next.CommitCount+1, max(next.MaxAppliedFormat, c.Rows.NewestAppliedFormat)
-	if c.LocalEntry != nil {
-		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
+	if e := c.LastLocalEntry(); e != nil {
+		next.LogHead = region.LogHead{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum}
 	}
 	batch := &w.batch
 	batch.Reset()
@@ -74,12 +80,8 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	return nil
 }
 
-// appliedVectorAfter returns the region's version vector after the commit c. Only the cache of text records needs the
-// vector, so the result is nil if c changes no text.
+// appliedVectorAfter returns the region's version vector after the commit c.
 func (w *Session) appliedVectorAfter(c *Commit, next LogHead) crdt.Vector {
-	if len(c.Rows.Text) == 0 {
-		return nil
-	}
 	v := make(crdt.Vector, len(w.positions)+1)
 	v[next.Origin] = next.Seq
 	for _, logs := range []map[crdt.Origin]region.LogProgress{w.positions, c.Positions} {

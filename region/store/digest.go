@@ -38,6 +38,7 @@ func (s rowHashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.l
 // keys. If bucket >= 0, it also has one hash per key of that bucket.
 func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error) {
 	d := region.Digest{Region: s.cfg.Region, Classes: map[string]region.ClassDigest{}}
+	yield := s.requests.newYield(ctx)
 	err := s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
 		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
 			return err
@@ -56,7 +57,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if class != 0 && of != class {
 				continue
 			}
-			sum, err := s.digestClass(ctx, tx, c, pins, class == of, bucket)
+			sum, err := s.digestClass(ctx, tx, c, pins, class == of, bucket, yield)
 			if err != nil {
 				return err
 			}
@@ -69,7 +70,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 	return d, wrapUnavailable("compute the digest", err)
 }
 
-func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pins region.Pins, perBucket bool, bucket int) (region.ClassDigest, error) {
+func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pins region.Pins, perBucket bool, bucket int, yield func()) (region.ClassDigest, error) {
 	var (
 		out     region.ClassDigest
 		total   rowHashSum
@@ -77,7 +78,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c dataClassStore, pi
 		keys    = map[string]rowHashSum{}
 	)
 	visit := func(key, row string) {
-		if pins.IsPinned(c.layout().class, key) {
+		if yield(); pins.IsPinned(c.layout().class, key) {
 			return
 		}
 		h := hashRow(key, row)

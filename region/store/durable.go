@@ -102,6 +102,10 @@ func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 
 // withReadTxAt is like withReadTx, but also passes the number of commits that the transaction sees.
 func (s *Store) withReadTxAt(ctx context.Context, use func(tx pgx.Tx, commitCount int64) error) error {
+	if err := s.scanSlots.acquire(ctx); err != nil {
+		return wrapUnavailable("wait for a connection", err)
+	}
+	defer s.scanSlots.release()
 	var tx pgx.Tx
 	var commits int64
 	end := func() {

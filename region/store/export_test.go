@@ -22,9 +22,7 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 
 // KnowsAllKeys reports whether the cache knows of which keys there are profiles, and sets.
 func (w *Session) KnowsAllKeys() bool {
-	_, profiles := w.store.classes.profile.cache.KeyScanPosition()
-	_, tags := w.store.classes.tags.cache.KeyScanPosition()
-	return !profiles && !tags
+	return w.store.classes.profile.cache.Has("an absent key") && w.store.classes.tags.cache.Has("an absent key")
 }
 
 // Lacks reports whether readers take a profile, or a set, for absent without asking the database.

@@ -71,7 +71,7 @@ func (r headRig) commit(writes ...region.Write) {
 	}
 	p.Entry.Encode(nil, head.Checksum)
 	positions := map[crdt.Origin]region.LogProgress{eu: {Stored: head.Seq + 1, Applied: head.Seq, Ordinal: 3 * head.Seq}}
-	r.must(r.Commit(r.t.Context(), &store.Commit{LocalEntry: &p.Entry, Rows: rows, LedgerDelta: &p.Ledger, Positions: positions}))
+	r.must(r.Commit(r.t.Context(), &store.Commit{LocalEntries: []*region.Entry{&p.Entry}, Rows: rows, LedgerDelta: &p.Ledger, Positions: positions}))
 }
 
 // writesOfAllClasses returns writes that insert rows in round 0, and update them in later rounds.

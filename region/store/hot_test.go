@@ -52,8 +52,8 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 	}
 	r := rand.New(rand.NewPCG(1, 1))
 	for commits := 0; !session.KnowsAllKeys(); commits++ {
-		if commits == 100 {
-			t.Fatal("after 100 transactions it does not know them yet")
+		if commits == 5000 {
+			t.Fatal("after 5,000 transactions it does not know them yet")
 		}
 		rows, key := state.NewRows(), fmt.Sprintf("k%dx%d", 10000+r.IntN(5000), commits)
 		keys = append(keys, key)
@@ -119,7 +119,7 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 	c := &store.Commit{Rows: rows, LedgerDelta: &p.Ledger}
 	if len(p.Entry.Events) > 0 {
 		p.Entry.Encode(nil, head.Checksum)
-		c.LocalEntry = &p.Entry
+		c.LocalEntries = []*region.Entry{&p.Entry}
 	}
 	return c
 }

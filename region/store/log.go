@@ -27,7 +27,7 @@ func (s *Store) ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBy
 		records, err = pgx.CollectRows(rows, scanEncodedEntry)
 		return err
 	})
-	if err := s.pool.SendBatch(ctx, batch).Close(); err != nil {
+	if err := s.poolForLogs().SendBatch(ctx, batch).Close(); err != nil {
 		return nil, wrapUnavailable("read the log", err)
 	}
 	switch {

@@ -90,7 +90,7 @@ func save(t *testing.T, s *store.Session, log []*region.Entry) {
 		commits = nil
 		for _, e := range log {
 			c := commitOf(nil)
-			c.LocalEntry = e
+			c.LocalEntries = []*region.Entry{e}
 			commits = append(commits, c)
 		}
 	}

@@ -16,13 +16,15 @@ import (
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
-// maxConcurrentPageReads limits concurrent multi-record reads, so that pool connections remain free for single-record reads and
-// for leader elections.
-const maxConcurrentPageReads = 3
+// longPageRecords is the size from which a page of a list, as of an export, yields to requests.
+const longPageRecords = 500
 
 // List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
 // r.MaxSkippedRows expired or deleted rows have been skipped.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
+	if r.Limit >= longPageRecords {
+		defer s.requests.newYield(ctx)()
+	}
 	return s.readPage(ctx, r.TagLimit != nil, func(tx pageTx, p *region.Page) error {
 		l := s.classes.layoutOf(r.Class)
 		keys, stoppedAt, err := l.listKeys(ctx, tx, r)
@@ -49,6 +51,11 @@ func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.
 // Read returns the records named by refs, in that order. If they exceed maxBytes, it returns none and sets Page.More.
 // tagQueries selects parts of sets, by their index in refs.
 func (s *Store) Read(ctx context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error) {
+	if len(tagQueries) == 0 {
+		if p, ok := s.readFromCache(refs, maxBytes); ok {
+			return p, nil
+		}
+	}
 	keys := map[region.Class][]string{}
 	var sets []*setRead
 	for i, ref := range refs {
@@ -103,12 +110,13 @@ func (s *Store) readPage(ctx context.Context, needsSizes bool, fill func(pageTx,
 	return p, err
 }
 
-func (s *Store) readPageInSlot(ctx context.Context, slots chan struct{}, maxCountedRows int, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
-	select {
-	case slots <- struct{}{}:
-		defer func() { <-slots }()
-	case <-ctx.Done():
-		return p, ctx.Err()
+func (s *Store) readPageInSlot(ctx context.Context, slots semaphore, maxCountedRows int, fill func(pageTx, *region.Page) error) (p region.Page, err error) {
+	if err := slots.acquire(ctx); err != nil {
+		return p, err
+	}
+	defer slots.release()
+	if slots == s.longCountSlot {
+		defer s.requests.newYield(ctx)()
 	}
 	var sizes *rowcache.SizeView
 	if maxCountedRows > 0 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
@@ -85,7 +86,7 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 	// Discard cached rows, because another process may have written. Discard pooled connections, because after a
 	// failover they may still lead to the old server (I7).
 	s.cache.Clear()
-	s.pool.Reset()
+	s.forEachPool((*pgxpool.Pool).Reset)
 	s.partitionGeneration.Add(1)
 	return w, nil
 }
@@ -122,7 +123,7 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion, w.loadIndexes,
+		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion, w.loadIndexes, w.checkPageCounters,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -174,7 +175,7 @@ func (w *Session) EnableReads() {
 		w.sessionNumber = w.store.lastDurable.Load().sessionNumber + 1
 	}
 	w.store.setSizes.Clear() // A snapshot or another process may have changed any set.
-	w.store.cache.EnableReaders()
+	w.store.cache.EnableReaders(w.appliedVectorAfter(&Commit{}, w.head))
 	w.publishDurableLogHead(w.head)
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"embed"
 	"fmt"
+	"hash/maphash"
 	"io/fs"
 	"sync/atomic"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/tern/v2/migrate"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/rowcache"
@@ -40,28 +42,39 @@ type Config struct {
 
 	// MinRowsToCacheSetSize is the number of stored tags below which a set is counted for each read. Defaults to 256.
 	MinRowsToCacheSetSize int
-}
 
-// maxReadConnections is how many connections serve reads.
-const maxReadConnections = 8
+	// MaxConnections limits all connections to the database, including the writer's. Defaults to DefaultConnections.
+	MaxConnections int
+
+	// CacheBytes is the size of the row cache. Defaults to rowcache.DefaultBytes.
+	CacheBytes int
+
+	// Registerer may be nil.
+	Registerer prometheus.Registerer
+}
 
 // Store is the connection pool and row cache of one region's database. It is safe for concurrent use.
 type Store struct {
 	cfg        Config
 	connConfig *pgx.ConnConfig // connection settings as parsed by Open
-	pool       *pgxpool.Pool
+	connections
+	lifetime    context.Context // ends with Close, and with it the prefetches and scans of keys
+	endLifetime context.CancelFunc
+	metrics     metrics
 
-	cache                rowcache.Cache
-	setSizes             rowcache.SetSizes
-	classes              dataClassStores
-	unnormalizedHandles  unnormalizedNameIndex
-	textPreloadSemaphore chan struct{} // semaphore that limits concurrent queries of PreloadTexts
-	pageReadSlots        chan struct{} // semaphore that limits concurrent multi-record reads
-	longCountSlot        chan struct{} // held by the one read that may count large sets or index ranges
-	lastDurable          atomic.Pointer[lastDurableCommit]
-	indexes              atomic.Pointer[index.Catalog]
-	databaseEncoding     atomic.Pointer[string]
-	writerPID            atomic.Uint32 // process ID of the Postgres backend of the latest session
+	cold                              coldDetector
+	requests                          requestClock
+	recentAccesses                    recentAccesses
+	requestPrefetches, bulkPrefetches prefetchQueue
+
+	cache               rowcache.Cache
+	setSizes            rowcache.SetSizes
+	classes             dataClassStores
+	unnormalizedHandles unnormalizedNameIndex
+	lastDurable         atomic.Pointer[lastDurableCommit]
+	indexes             atomic.Pointer[index.Catalog]
+	databaseEncoding    atomic.Pointer[string]
+	writerPID           atomic.Uint32 // process ID of the Postgres backend of the latest session
 
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
 	// partitionGeneration is incremented to invalidate all cached information about the log partitions.
@@ -80,15 +93,17 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	pool.MaxConns, pool.MinConns = maxReadConnections, 1
 	pool.HealthCheckPeriod = 5 * time.Second
 	pool.BeforeConnect = cfg.reloadConnConfig
 	pool.AfterConnect = enforceSettings
-	s := &Store{cfg: cfg, connConfig: pool.ConnConfig, textPreloadSemaphore: make(chan struct{}, maxConcurrentQueriesPerTable), pageReadSlots: make(chan struct{}, maxConcurrentPageReads)}
-	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
-		return nil, fmt.Errorf("open the readers' pool: %w", err)
+	s := &Store{cfg: cfg, connConfig: pool.ConnConfig}
+	if err := s.connections.open(ctx, pool, max(MinConnections, cmp.Or(cfg.MaxConnections, DefaultConnections))); err != nil {
+		return nil, err
 	}
-	s.longCountSlot = make(chan struct{}, 1)
+	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
+	s.cache.MaxBytes, s.cold.start, s.requests.start, s.recentAccesses.seed = cfg.CacheBytes, time.Now(), time.Now(), maphash.MakeSeed()
+	s.requestPrefetches, s.bulkPrefetches = prefetchQueue{store: s, slots: make(semaphore, s.poolSize/2)}, prefetchQueue{store: s, slots: s.scanSlots}
+	s.registerMetrics(cfg.Registerer)
 	s.classes = newDataClassStores(s)
 	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})
 	s.firstRetainedSeqCache.Store(&firstSeqCache{})
@@ -97,7 +112,10 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 }
 
 // Close closes the readers' connections. It does not close any Session.
-func (s *Store) Close() { s.pool.Close() }
+func (s *Store) Close() {
+	s.endLifetime()
+	s.forEachPool((*pgxpool.Pool).Close)
+}
 
 // raiseSchemaVersion raises the schema version to $1. Builds that do not support that version then refuse the database.
 const raiseSchemaVersion = "update schema_version set version = $1 where version < $1"

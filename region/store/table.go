@@ -29,45 +29,29 @@ func (t *classTable[K, R]) queueWrites(b *bulk.Batch, rows *state.Rows) {
 	t.queueChangedRows(b, t.rowChangesOf(rows))
 }
 
-// queueReads implements dataClassStore. For a tag or field it loads the whole record, unless the record is large, so that later
-// reads hit the cache.
+// queueReads implements dataClassStore. For a tag or field it loads the whole record, so that later reads hit the
+// cache, unless the record is large or its other rows might have to be read from disk.
 func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
 	cells := t.rowChangesOf(rows)
 	if len(cells) == 0 {
 		return
 	}
-	t.queueKeyScan(b)
+	t.startKeyScan()
 	missing := t.cache.FillFromCache(cells)
 	if len(missing.Keys) == 0 {
 		return
 	}
 	sql, args := t.selectByKeysSQL, []any{missing.Keys}
 	if t.selectTagsOrFieldsSQL != "" {
+		if t.store.cold.isCold() {
+			missing.KeysToLoadFully = nil
+		}
 		sql, args = t.selectTagsOrFieldsSQL, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		found, err := collectByKey(rows, t.scan)
 		if err == nil {
 			t.cache.FillMissing(missing, found)
-		}
-		return err
-	})
-}
-
-// keyScanPageSize is the number of rows that queueKeyScan reads at once, which takes about a millisecond.
-const keyScanPageSize = 1000
-
-// queueKeyScan queues a query that loads the next page of the table's keys into the cache, unless all are loaded.
-func (t *classTable[K, R]) queueKeyScan(b *pgx.Batch) {
-	after, more := t.cache.KeyScanPosition()
-	if !more {
-		return
-	}
-	next := fmt.Sprintf("select key from %s where key > $1 order by key limit %d", t.table, keyScanPageSize)
-	b.Queue(next, after).Query(func(rows pgx.Rows) error {
-		keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
-		if err == nil {
-			t.cache.AddKeysToFilter(keys, len(keys) < keyScanPageSize)
 		}
 		return err
 	})

@@ -40,7 +40,7 @@ func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error)
 	err = s.readWithLifecycle(ctx, region.Ref{Class: region.Tags, Key: key}, func(lifecycle *state.Lifecycle) error {
 		tags = tags[:0]
 		return s.classes.tags.forEachRow(ctx, key, func(tag string, adds crdt.Dots) {
-			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !lifecycle.IsSoftDeleted(add) }) {
+			if lifecycle.HasLiveAdd(adds) {
 				tags = append(tags, tag)
 			}
 		})

@@ -149,12 +149,10 @@ func (s *Store) PreloadTexts(ctx context.Context, keys ...string) (size int, err
 	if size, missing := s.classes.text.cache.UncachedKeys(keys); len(missing) == 0 {
 		return size, nil
 	}
-	select {
-	case s.textPreloadSemaphore <- struct{}{}:
-		defer func() { <-s.textPreloadSemaphore }()
-	case <-ctx.Done():
-		return 0, ctx.Err()
+	if err := s.textQuerySlots.acquire(ctx); err != nil {
+		return 0, err
 	}
+	defer s.textQuerySlots.release()
 	return s.classes.text.cache.Load(keys, func(missing []string) (docs map[string]*text.Document, at crdt.Vector, err error) {
 		err = s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 			docs, at = map[string]*text.Document{}, crdt.Vector{}

@@ -18,8 +18,8 @@ import (
 // tracker, the change feed and the shipper are notified only afterwards, so that no client or peer learns of an entry
 // that is not durable (I1).
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
-	if c.LocalEntry != nil && !w.mayAppend() {
-		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.LocalEntry.Seq, w.ownLogRecovery.State, recovery.ErrInvariant)
+	if len(c.LocalEntries) > 0 && !w.mayAppend() {
+		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.LocalEntries[0].Seq, w.ownLogRecovery.State, recovery.ErrInvariant)
 	}
 	if err := checkPositions(c.Positions); err != nil {
 		return err
@@ -33,21 +33,22 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.metrics.countLedgerDelta(c.LedgerDelta)
 	w.cfg.OnCommit(c.Rows)
 	w.purgedTextDeletions.Add(c.Rows)
-	w.markEscrowAccountInUse(c.LocalEntry)
+	w.markEscrowAccountInUse(c.LocalEntries...)
 	w.detectLostEscrowAccounts(c.Rows)
 	w.refreshAppliedVector()
-	if c.LocalEntry != nil {
-		merged = append(merged, c.LocalEntry)
-	}
+	merged = append(merged, c.LocalEntries...)
 	w.recordEntryDeps(merged...)
-	if e := c.LocalEntry; e != nil && !e.NoClientWaiting {
+	if e := c.LastLocalEntry(); e != nil && !e.NoClientWaiting {
 		w.lastEntryNeedingAck = region.Position{Origin: e.Origin, Seq: e.Seq}
+	}
+	if len(c.LocalEntries) > 1 {
+		w.tracker.RecordChecksums(c.LocalEntries)
 	}
 	w.publishState(c.ReceivedEntries...)
 	w.cfg.PublishApplied(w.applied, merged)
 	// Send the entry to peers only after the tracker has recorded it. Otherwise a peer could acknowledge an entry that
 	// the tracker does not know, and that would look like a rollback of this database.
-	if e := c.LocalEntry; e != nil {
+	for _, e := range c.LocalEntries {
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogEntryStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
@@ -131,12 +132,7 @@ func (w *Writer) loadEntryDeps(ctx context.Context) {
 // never delayed: a sale in another region may wait for them, and the stream is the evidence that a restored database
 // lacks a sale (I18).
 func (w *Writer) mayShipLater(e *region.Entry) bool {
-	for i := range e.Events {
-		if e.Events[i].Class() == region.Stock {
-			return false
-		}
-	}
-	return e.NoClientWaiting && !w.tracker.View().PeerAwaitsEntries()
+	return e.NoClientWaiting && !changesStock(e) && !w.tracker.View().PeerAwaitsEntries()
 }
 
 // sendToShipper passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox
@@ -155,12 +151,12 @@ func (w *Writer) resolveInDoubtCommit() {
 	if g == nil {
 		return
 	}
-	wrote, err := w.session.WasCommitted(g.inDoubtEntry, g.headBeforeCommit)
+	wrote, err := w.session.WasCommitted(g.inDoubtEntries[len(g.inDoubtEntries)-1], g.headBeforeCommit)
 	switch {
 	case err != nil:
 		g.fail(fmt.Errorf("%w: %w", region.ErrUnknownOutcome, err))
 	case wrote:
-		g.logCommitted(g.inDoubtEntry)
+		g.logCommitted(g.inDoubtEntries)
 		g.sendResults()
 	default:
 		g.fail(fmt.Errorf("%w: the connection broke before the commit", region.ErrUnavailable))

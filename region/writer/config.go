@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -21,16 +22,19 @@ type Config struct {
 	// MinGroupCommitInterval is the minimum time between the starts of two group commits. By default there is
 	// none, and the writer pauses only while it expects more writes.
 	MinGroupCommitInterval time.Duration
-	// MinMergeInterval is the minimum time between merges of fewer than MaxEventsPerMerge events. Defaults to 8ms.
+	// MinMergeInterval is the minimum time between small merges that have a transaction of their own. Defaults to 8ms.
 	MinMergeInterval time.Duration
-	// MaxEventsPerMerge limits the peers' events in one transaction, unless a single entry has more. Larger merges are
-	// more efficient, but delay local writes. Defaults to 2000, which take about 30 ms.
-	MaxEventsPerMerge int
+	// MaxRowsPerSlice limits a transaction of batches or merges, unless a single write or entry is larger. The scheduler
+	// usually allows less. Defaults to schedule.MaxRows.
+	MaxRowsPerSlice int
+	// RowsPerEntry is the size from which a transaction begins another log entry for its next write. Peers apply an
+	// entry as a whole, so it must fit into their slices. Defaults to 128.
+	RowsPerEntry int
 	// MaxRowsDroppedPerTx limits how many rows one transaction removes when it deletes multi-row records (preferences and
 	// texts). Defaults to state.MaxPurgedRowsPerTx.
 	MaxRowsDroppedPerTx int
-	// MaxQueuedRequests limits the write requests that wait to be committed. Further requests are refused with
-	// region.ErrUnavailable. Defaults to 4096.
+	// MaxQueuedRequests limits the single writes and small batches that are not committed yet. Further requests are refused with
+	// region.ErrUnavailable. Under overload the limit is lower. Defaults to 4096.
 	MaxQueuedRequests int
 	// MaxUnappliedBytesPerLog limits, for each log, the bytes of entries kept in memory while they wait for their dependencies.
 	// Further entries are read back from the inbox table later. Defaults to 8 MiB.
@@ -56,6 +60,8 @@ type Config struct {
 	OnCommit func(rows *state.Rows)
 	// RunInBackground runs during each database session, and must return when ctx is cancelled. It may be nil.
 	RunInBackground func(ctx context.Context)
+	// BackgroundBacklog returns the backlog of garbage or of index builds. It must not block, and may be nil.
+	BackgroundBacklog func(schedule.Kind) schedule.Backlog
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -63,7 +69,8 @@ type Config struct {
 
 func (c Config) withDefaults() Config {
 	c.MinMergeInterval = cmp.Or(c.MinMergeInterval, 8*time.Millisecond)
-	c.MaxEventsPerMerge = cmp.Or(c.MaxEventsPerMerge, 2000)
+	c.MaxRowsPerSlice = cmp.Or(c.MaxRowsPerSlice, schedule.MaxRows)
+	c.RowsPerEntry = cmp.Or(c.RowsPerEntry, 128)
 	c.MaxQueuedRequests = cmp.Or(c.MaxQueuedRequests, 4096)
 	c.MaxUnappliedBytesPerLog = cmp.Or(c.MaxUnappliedBytesPerLog, 8<<20)
 	c.LockTimeout = cmp.Or(c.LockTimeout, 15*time.Second)
@@ -82,6 +89,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.OnCommit == nil {
 		c.OnCommit = func(*state.Rows) {}
+	}
+	if c.BackgroundBacklog == nil {
+		c.BackgroundBacklog = func(schedule.Kind) schedule.Backlog { return schedule.Backlog{} }
 	}
 	if c.RunInBackground == nil {
 		c.RunInBackground = func(context.Context) {}

@@ -2,6 +2,7 @@ package writer_test
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"testing"
 	"time"
@@ -68,7 +69,10 @@ func TestMerge_OnePeersBacklogDoesNotPause(t *testing.T) {
 	for i := 0; i < len(peer.log); i += 10 {
 		fatal(t, r.writer.Deliver(ctx, peer.log[i:i+10]))
 	}
-	if got := r.tracker.Vector()[peer.origin]; got != 30 {
-		t.Errorf("%d of 30 entries are applied", got)
-	}
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if got := r.tracker.Vector()[peer.origin]; got != 30 {
+			return fmt.Sprintf("%d of 30 entries are applied", got)
+		}
+		return ""
+	})
 }

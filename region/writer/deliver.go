@@ -3,6 +3,7 @@ package writer
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -10,9 +11,11 @@ import (
 
 // delivery is a batch of consecutive entries of one log, received from a peer and waiting to be stored.
 type delivery struct {
-	entries []*region.Entry
-	done    chan error // buffered, because the caller may have stopped waiting
-	onEnd   func()     // notifies the tracker that the delivery has ended
+	entries    []*region.Entry
+	rows       int
+	receivedAt time.Time
+	done       chan error // buffered, because the caller may have stopped waiting
+	onEnd      func()     // notifies the tracker that the delivery has ended
 }
 
 func (d *delivery) finish(err error) {
@@ -66,16 +69,8 @@ func (w *Writer) setAcceptsDeliveries(accept bool) {
 // After an error, any prefix of entries may be stored. The error wraps ErrGap if earlier entries are missing, and
 // region.ErrFork if a different history is stored (I14).
 func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
-	w.preloadTexts(ctx, func(yield func(string) bool) {
-		for _, e := range entries {
-			for i := range e.Events {
-				if ev := &e.Events[i]; ev.Class() == region.Text && ev.Kind != region.PinnedPlaceholder && !yield(ev.Key) {
-					return
-				}
-			}
-		}
-	})
-	d := &delivery{entries: entries, done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
+	d := &delivery{entries: entries, rows: rowsOfEntries(entries...), receivedAt: time.Now(), done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
+	w.prefetchEntries(ctx, entries)
 	select {
 	case w.deliveries <- d:
 	case <-ctx.Done():
@@ -90,10 +85,17 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	}
 }
 
+// receiveDeliveries moves all deliveries that have arrived to w.pendingDeliveries.
+func (w *Writer) receiveDeliveries() {
+	for len(w.deliveries) > 0 {
+		w.pendingDeliveries = append(w.pendingDeliveries, <-w.deliveries)
+	}
+}
+
 // refuseDeliveries fails all queued batches of peers' entries, which will be fetched again. They must not stay queued,
 // because the recovery of a restarted peer waits until they are stored or refused.
 func (w *Writer) refuseDeliveries() {
-	w.pollQueues()
+	w.receiveDeliveries()
 	for _, d := range w.pendingDeliveries {
 		d.finish(fmt.Errorf("deliver: %w", region.ErrUnavailable))
 	}

@@ -39,7 +39,7 @@ func TestDeliver_WaitsForWhatAnEntryDependsOn(t *testing.T) {
 	for _, restart := range []bool{false, true} {
 		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
 			tight := func(c *writer.Config) {
-				c.MaxUnappliedBytesPerLog, c.MaxEventsPerMerge, c.MinMergeInterval = 1, 3, time.Millisecond
+				c.MaxUnappliedBytesPerLog, c.MaxRowsPerSlice, c.MinMergeInterval = 1, 3, time.Millisecond
 			}
 			r := &rig{dsn: newDatabase(t)}
 			r.wire = regiontest.NewDBProxy(t, r.dsn)

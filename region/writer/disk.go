@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
 )
 
 const (
@@ -28,7 +29,7 @@ type diskState struct {
 func (w *Writer) noteDiskFull(err error) {
 	now := time.Now()
 	w.disk.retryAt = now.Add(fullDiskBackoff)
-	w.nextMergeAt = w.disk.retryAt
+	w.scheduler.Suspend(schedule.Merges, w.disk.retryAt)
 	if w.disk.fullSince.IsZero() {
 		w.disk.fullSince = now
 		w.metrics.diskFull.Set(1)

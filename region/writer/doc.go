@@ -2,14 +2,14 @@
 // orders and no deadlocks, and commit order is sequence order (I2). A transaction contains writes of clients, entries
 // of peers, or both:
 //
-//	a client's write              accept.go ─▶ append.go ─▶ commit.go
+//	a client's write              accept.go ─▶ queues.go ─▶ append.go ─▶ plan.go ─▶ commit.go
 //	entries that peers shipped    deliver.go ─▶ merge_batch.go ─▶ merge.go ─▶ commit.go
-//	garbage collection            transact.go ─▶ commit.go
+//	garbage collection            transact.go ─▶ queues.go ─▶ commit.go
 //
 // This package and its callers use the following verbs:
 //
 //	accept   queue a client's write, which then always gets a result
-//	append   make the next entry of the region's own log from a group of accepted writes
+//	append   make the next entries of the region's own log from a group of accepted writes
 //	deliver  hand over entries of a peer's log, to be stored and, after their dependencies, applied
 //	apply    change rows by the events of an entry, whoever wrote it
 //	merge    store delivered entries, and apply those that are ready
@@ -27,9 +27,8 @@
 //   - I14, I18: the writer appends only when package recovery permits it, and performs that package's actions
 //     (recover.go).
 //   - I12: every transaction increments the commit count in log_head, and fails if another process has changed it.
-//   - A local write never waits for a long merge: merges are bounded by MaxEventsPerMerge events,
-//     and take two thirds of the time while local writes wait.
-//   - Nor does it wait long for garbage collection: package gc calls Transact for a quarter of the time at most, about 4 ms at once.
+//   - A single write waits for one slice of other work at most. Package schedule chooses each transaction and its size.
+//   - Cold rows are read before their write or entry is queued (prefetch.go).
 //
 // # Failure handling
 //

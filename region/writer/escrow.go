@@ -10,16 +10,25 @@ import (
 )
 
 // markEscrowAccountInUse marks the escrow account as in use once the region serves clients or commits a stock write. An
-// unused account should be empty, so any units in it reveal a rollback. written may be nil.
-func (w *Writer) markEscrowAccountInUse(written *region.Entry) {
+// unused account should be empty, so any units in it reveal a rollback.
+func (w *Writer) markEscrowAccountInUse(written ...*region.Entry) {
 	account := w.session.EscrowAccount().Name
 	if account == w.escrowAccountInUse {
 		return
 	}
 	ready, _ := w.tracker.Ready()
-	if ready || written != nil && slices.ContainsFunc(written.Events, func(ev region.Event) bool { return ev.Class() == region.Stock }) {
+	if ready || slices.ContainsFunc(written, changesStock) {
 		w.escrowAccountInUse = account
 	}
+}
+
+func changesStock(e *region.Entry) bool {
+	for i := range e.Events {
+		if e.Events[i].Class() == region.Stock {
+			return true
+		}
+	}
+	return false
 }
 
 // detectLostEscrowAccounts reports a rollback if rows show stock in an escrow account that an earlier, lost database of this

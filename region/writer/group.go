@@ -2,63 +2,68 @@ package writer
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// commitGroup holds the client writes of one group commit. They become one entry of this region's log.
+// commitGroup holds the client writes of one group commit. They become one or more entries of this region's log.
 type commitGroup struct {
+	kind                schedule.Kind
+	rows, maxRows       int
+	expectedRequests    int // see schedule.Transaction
 	writes              []groupedWrite
 	estimatedBytes      int
 	numLogsInVector     int        // the number of logs in the region's version vector
 	lazyDeletionEnabled bool       // whether all regions support lazy deletion, which hides a record's rows and removes them later
 	piggybackedMerge    mergeBatch // entries of peers, merged in the same transaction
 
-	// If the commit's outcome is unknown, these fields hold its log entry and the end of the log before that entry. The
+	// If the commit's outcome is unknown, these fields hold its log entries and the end of the log before them. The
 	// writer uses them to look up the outcome after it reconnects.
-	inDoubtEntry     *region.Entry
+	inDoubtEntries   []*region.Entry
 	headBeforeCommit store.LogHead
 }
 
 // groupedWrite is one write in a group commit, with the request that receives its result.
 type groupedWrite struct {
 	write          *region.Write
-	request        *writeRequest
+	request        *request
 	indexInRequest int // the index of the write in its request
 	result         region.Result
 	err            error
 }
 
-// formCommitGroup collects queued writes, in order, for the next group commit, until the size limit is reached.
-func (w *Writer) formCommitGroup() *commitGroup {
-	g := &commitGroup{numLogsInVector: len(w.applied), lazyDeletionEnabled: w.txContext().GenerationsEnabled}
-	w.groupCommitCount.Add(1)
-	for w.currentRequest != nil {
-		r := w.currentRequest
-		if w.shouldShed(r) {
-			r.failRemainingWrites(errQueueFull)
+// fillGroup moves queued writes of the group's kind into g, in order, until g is full or a task is next.
+func (w *Writer) fillGroup(g *commitGroup) {
+	g.numLogsInVector, g.lazyDeletionEnabled = len(w.applied), w.txContext().GenerationsEnabled
+	now := time.Now()
+	for r := w.queues.first(g.kind); r != nil && r.task == nil; r = w.queues.first(g.kind) {
+		if g.kind == schedule.Requests && !r.hasBegun() && w.queues.adaptLimit(r, now) {
+			r.failRemaining(errQueueFull)
 		}
 		i, ok, more := r.takeNextWrite(g.fits)
-		switch {
-		case ok:
+		if ok && i == 0 {
+			w.recordQueueTime(g.kind, max(0, now.Sub(r.admittedAt)))
+		}
+		for ; ok; i, ok, more = r.takeNextWrite(g.fits) {
 			g.writes = append(g.writes, groupedWrite{write: &r.writes[i], request: r, indexInRequest: i})
 			g.estimatedBytes += g.estimateSize(&r.writes[i])
-		case more:
-			return g
-		default:
-			w.currentRequest = nil
-			w.pollQueues()
+			g.rows += rowsOf(&r.writes[i])
 		}
+		if more {
+			return
+		}
+		w.queues.pop(g.kind)
 	}
-	return g
 }
 
 // fits reports whether w fits within the group commit's size limit. The first write always fits, so an oversized write
 // gets a group to itself.
 func (g *commitGroup) fits(w *region.Write) bool {
-	return len(g.writes) == 0 || g.estimatedBytes+g.estimateSize(w) <= state.MaxEventBytes
+	return len(g.writes) == 0 || g.rows < g.maxRows && g.estimatedBytes+g.estimateSize(w) <= state.MaxEventBytes
 }
 
 // numRequests returns the number of requests that have writes in the group. The writes of a request are adjacent.

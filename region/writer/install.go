@@ -43,7 +43,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(j.ctx, cancel)()
-	w.refuseWrites()
+	w.queues.refuseWrites()
 	err := w.store.Snapshot(ctx, func(ours Snapshot) error { return w.mergeSnapshot(ctx, ours, j.snapshot) })
 	alive := context.WithoutCancel(ctx)
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 func TestWriter_MergesBetweenGroupsThatNeverPause(t *testing.T) {
 	r := newRig(t, func(c *writer.Config) {
 		c.MinGroupCommitInterval, c.MinMergeInterval = time.Nanosecond, time.Nanosecond
+		c.RowsPerEntry = region.MaxEntryBytes // so that entries count the commits
 	})
 	const groups = 10 // at least: more writes than fit into fewer entries
 	writes := slices.Repeat([]region.Write{incr("a")}, groups*region.MaxEntryBytes/200)
@@ -42,12 +43,12 @@ func TestWriter_MergesBetweenGroupsThatNeverPause(t *testing.T) {
 	if n := head() - before; n > 3 {
 		t.Errorf("%d groups were committed before the delivery", n)
 	}
-	if n := head(); n >= groups {
-		t.Errorf("all %d groups were committed: the test says nothing", n)
+	if n := r.tracker.Local().Head.Ordinal; n == uint64(len(writes)) {
+		t.Errorf("all %d writes were committed: the test says nothing", n)
 	}
 }
 
-// When MaxQueuedRequests requests wait behind the one whose turn it is, more are refused at
+// When MaxQueuedRequests requests wait, more are refused at
 // once, without effect.
 func TestWriter_RefusesWhatItCannotQueue(t *testing.T) {
 	const queue = 10
@@ -83,7 +84,7 @@ func TestWriter_RefusesWhatItCannotQueue(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if got := number(t, r.sql(t), "select value from counter_value where key = 'a'"); written != queue+1 || got != written+1 {
-		t.Errorf("%d writes waited, counter %d; want %d to wait, and their effect alone", written, got, queue+1)
+	if got := number(t, r.sql(t), "select value from counter_value where key = 'a'"); written != queue || got != written+1 {
+		t.Errorf("%d writes waited, counter %d; want %d to wait, and their effect alone", written, got, queue)
 	}
 }

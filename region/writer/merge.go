@@ -9,16 +9,18 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/trace"
 )
 
 // mergeRemoteEntries stores the entries received from peers, and applies the stored entries whose dependencies are satisfied, in one
-// transaction. A returned error makes the writer reconnect to the database.
-func (w *Writer) mergeRemoteEntries(ctx context.Context) error {
+// transaction of about maxRows. It returns the applied rows. An error makes the writer reconnect to the database.
+func (w *Writer) mergeRemoteEntries(ctx context.Context, maxRows int) (rows int, err error) {
 	a := w.takeDeliveries()
-	return w.finishMerge(ctx, a, w.commitMerge(ctx, a))
+	err = w.commitMerge(ctx, &a, maxRows)
+	return rowsOfEntries(a.toApply...), w.finishMerge(ctx, a, err)
 }
 
 // finishMerge passes err, the outcome of a merge, to the callers of Deliver. It pauses merging if the database refused
@@ -42,24 +44,24 @@ func (w *Writer) finishMerge(ctx context.Context, a mergeBatch, err error) error
 
 // commitMerge stores the batch's newly received entries, and applies the next entries whose dependencies are satisfied,
 // in one transaction.
-func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
-	defer func() { w.noteMergeError(a, err) }()
+func (w *Writer) commitMerge(ctx context.Context, a *mergeBatch, maxRows int) (err error) {
+	defer func() { w.noteMergeError(*a, err) }()
 	start := time.Now()
 	if err := w.refillUnappliedQueues(ctx); err != nil {
 		return err
 	}
-	a.toApply = w.selectEntriesToApply(w.cfg.MaxEventsPerMerge)
+	a.toApply = w.selectEntriesToApply(maxRows)
 	if a.empty() {
 		return nil
 	}
-	tx, c, err := w.readRowsAndApplyEntries(ctx, a)
+	tx, c, err := w.readRowsAndApplyEntries(ctx, *a)
 	if err == nil && len(tx.Ledger.Conflicts) > 0 && !w.mayAppend() {
 		// This merge allocates IDs for conflict records. A rolled-back database could reuse IDs, so check for a
 		// rollback.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
-			w.mayHaveEntriesToApply, w.nextMergeAt = true, time.Now().Add(w.tickInterval()) // Retry after the next tick, which may unblock the log by starting a new epoch.
-			a.toApply = nil
-			_, c, err = w.readRowsAndApplyEntries(ctx, a)
+			w.scheduler.Suspend(schedule.Merges, time.Now().Add(w.tickInterval())) // Retry after the next tick, which may unblock the log by starting a new epoch.
+			w.mayHaveEntriesToApply, a.toApply = true, nil
+			_, c, err = w.readRowsAndApplyEntries(ctx, *a)
 		}
 	}
 	if err != nil || a.empty() {
@@ -68,7 +70,7 @@ func (w *Writer) commitMerge(ctx context.Context, a mergeBatch) (err error) {
 	if err := w.commit(ctx, c, a.toApply...); err != nil {
 		return err
 	}
-	w.recordMergeSuccess(a, start)
+	w.recordMergeSuccess(*a, start)
 	return nil
 }
 
@@ -146,7 +148,7 @@ func (w *Writer) applyEntries(rows *state.Rows, a mergeBatch) (*state.Tx, *store
 	return tx, &store.Commit{ReceivedEntries: a.toStore, Positions: pendingProgress, Rows: rows, LedgerDelta: &tx.Ledger}
 }
 
-// recordMergeSuccess logs a committed batch of peers' entries, updates the metrics, and schedules the next merge.
+// recordMergeSuccess logs a committed batch of peers' entries, and updates the metrics.
 func (w *Writer) recordMergeSuccess(a mergeBatch, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.toApply {
@@ -154,7 +156,6 @@ func (w *Writer) recordMergeSuccess(a mergeBatch, start time.Time) {
 		w.metrics.countApplied(e, now, w.tracker.View().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.mergeTx.observe(len(a.toApply), time.Since(start))
-	w.scheduleNextMerge(max(countEvents(a.toApply), countEvents(a.toStore)), start)
 	if w.mergePauseReason != "" && !w.tracker.View().MergeIsFailing() {
 		w.cfg.Logger.Info("merging has resumed")
 		w.mergePauseReason = ""
@@ -163,7 +164,7 @@ func (w *Writer) recordMergeSuccess(a mergeBatch, start time.Time) {
 
 // pauseMerging stops merging for a second, and logs the reason if it has changed.
 func (w *Writer) pauseMerging(why string, err error) {
-	w.nextMergeAt = time.Now().Add(time.Second)
+	w.scheduler.Suspend(schedule.Merges, time.Now().Add(time.Second))
 	if w.mergePauseReason != why {
 		w.cfg.Logger.Error(why, "err", err)
 	}

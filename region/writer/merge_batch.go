@@ -3,9 +3,12 @@ package writer
 import (
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/store"
 )
 
@@ -22,18 +25,57 @@ type mergeBatch struct {
 
 func (a mergeBatch) empty() bool { return len(a.toStore) == 0 && len(a.toApply) == 0 }
 
-func countEvents(entries []*region.Entry) (n int) {
+// rowsOfEntries estimates the cost of applying entries, in rows.
+func rowsOfEntries(entries ...*region.Entry) (n int) {
 	for _, e := range entries {
-		n += len(e.Events)
+		n += len(e.Events) + len(e.Payload)/bytesPerRow
 	}
 	return n
+}
+
+func (w *Writer) hasEntriesToMerge() bool {
+	return w.acceptsDeliveries && (slices.ContainsFunc(w.pendingDeliveries, w.mayStore) || w.mayHaveEntriesToApply)
+}
+
+// maxPiggybackedRows bounds the remote rows that are merged in a transaction of local writes. That many take about 3 ms.
+const maxPiggybackedRows = 200
+
+// canPiggybackMerge reports whether the pending merge is small enough to share a transaction with local writes.
+func (w *Writer) canPiggybackMerge() bool {
+	if !w.hasEntriesToMerge() || w.lastMergeHitLimit || w.mergePauseReason != "" || !w.disk.fullSince.IsZero() {
+		return false
+	}
+	for origin, p := range w.session.Positions() {
+		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.hasUnreadableEntry {
+			return false // Some entries would first have to be read back from the database.
+		}
+	}
+	n := 0
+	for _, d := range w.pendingDeliveries {
+		n += d.rows
+	}
+	return n <= maxPiggybackedRows
+}
+
+// mayStore reports whether the next merge should store d. While a log is being applied, storing must not run far
+// ahead, or the prefetched rows would be evicted before their use. A log that is blocked is stored without a limit.
+func (w *Writer) mayStore(d *delivery) bool {
+	log := w.unappliedQueues[d.entries[0].Origin]
+	return log == nil || log.rows < maxRowsStoredAhead || time.Since(log.lastAppliedAt) > time.Second
 }
 
 // takeDeliveries moves the queued entries from peers into a batch for the next transaction. It refuses entries that do
 // not continue the stored part of their log.
 func (w *Writer) takeDeliveries() mergeBatch {
 	a := mergeBatch{progress: map[crdt.Origin]region.LogProgress{}}
-	for _, d := range w.pendingDeliveries {
+	pending := w.pendingDeliveries
+	w.pendingDeliveries = nil
+	for _, d := range pending {
+		if !w.mayStore(d) {
+			w.pendingDeliveries = append(w.pendingDeliveries, d)
+			continue
+		}
+		w.recordQueueTime(schedule.Merges, time.Since(d.receivedAt))
 		entries, err := w.checkDelivery(d.entries, a.progress)
 		if err != nil || len(entries) == 0 { // The delivery is invalid, or has only duplicates.
 			d.finish(err)
@@ -41,7 +83,6 @@ func (w *Writer) takeDeliveries() mergeBatch {
 		}
 		a.toStore, a.deliveries = append(a.toStore, entries...), append(a.deliveries, d)
 	}
-	w.pendingDeliveries = nil
 	return a
 }
 

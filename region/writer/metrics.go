@@ -8,11 +8,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 )
 
 type metrics struct {
 	localTx, mergeTx         txMetrics
+	work                     [schedule.NumKinds]workMetrics
 	duplicateEntries         prometheus.Counter
 	futureTimestamps         prometheus.Counter
 	stoppedLogs              *prometheus.GaugeVec
@@ -27,6 +29,23 @@ type metrics struct {
 
 type txMetrics struct{ seconds, size prometheus.Observer }
 
+type workMetrics struct {
+	busySeconds  prometheus.Counter
+	queueSeconds prometheus.Observer
+	backlog      prometheus.Gauge
+}
+
+func newWorkMetrics(reg prometheus.Registerer) (work [schedule.NumKinds]workMetrics) {
+	busy := metric.CounterVec(reg, "pangea_writer_busy_seconds_total", "Time that the writer has spent in transactions, by kind of work.", "kind")
+	queued := metric.HistogramVec(reg, "pangea_writer_queue_seconds", "Wait for the first transaction, including the prefetch, by kind of work.",
+		prometheus.ExponentialBuckets(0.0005, 2, 14), "kind")
+	backlog := metric.GaugeVec(reg, "pangea_writer_backlog", "Estimated writes or rows that remain, by kind of work. Garbage counts once it can be collected.", "kind")
+	for kind := range schedule.NumKinds {
+		work[kind] = workMetrics{busy.WithLabelValues(kind.String()), queued.WithLabelValues(kind.String()), backlog.WithLabelValues(kind.String())}
+	}
+	return work
+}
+
 func newMetrics(reg prometheus.Registerer) *metrics {
 	seconds := metric.HistogramVec(reg, "pangea_writer_cycle_seconds",
 		"Time of one transaction of the writer: read, merge and commit.",
@@ -35,6 +54,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		"Writes in a group commit, or entries applied in a merge.",
 		prometheus.ExponentialBuckets(1, 2, 12), "kind")
 	m := &metrics{
+		work:             newWorkMetrics(reg),
 		localTx:          txMetrics{seconds.WithLabelValues("local"), size.WithLabelValues("local")},
 		mergeTx:          txMetrics{seconds.WithLabelValues("merge"), size.WithLabelValues("merge")},
 		duplicateEntries: metric.Counter(reg, "pangea_writer_duplicates_total", "Entries delivered again and dropped."),

@@ -44,7 +44,7 @@ const maxPinsPerTx = 100
 func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	begun := time.Now()
 	if len(w.pendingPins) == 0 {
-		if err := w.runTask(ctx, &task{do: w.savePins, done: make(chan error, 1)}); err != nil {
+		if _, err := w.runMaintenance(ctx, w.savePins); err != nil {
 			return err
 		}
 		w.pendingPins = w.prefixesToPin()
@@ -55,9 +55,8 @@ func (w *Writer) pinNextPrefixes(ctx context.Context) error {
 	if len(some) == 0 {
 		return nil
 	}
-	t := &task{do: func(ctx context.Context) error { return w.pinPrefixes(ctx, some) }, done: make(chan error, 1)}
-	err := w.runTask(ctx, t)
-	if failure := <-t.done; failure != nil {
+	failure, err := w.runMaintenance(ctx, func(ctx context.Context) error { return w.pinPrefixes(ctx, some) })
+	if failure != nil {
 		w.pendingPins, w.whyPinningPostponed = nil, failure.Error()
 	} else if len(w.pendingPins) > 0 {
 		w.nextPinAttemptAt = time.Now().Add(min(2*time.Since(begun), time.Second))

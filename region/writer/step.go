@@ -2,7 +2,10 @@ package writer
 
 import (
 	"context"
+	"math"
 	"time"
+
+	"github.com/pangea-db/pangea/region/schedule"
 )
 
 // txTimeout bounds one transaction. A commit takes that long only if the database or its standby does not respond.
@@ -10,7 +13,7 @@ const txTimeout = 30 * time.Second
 
 // step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
-	w.pollQueues()
+	w.receiveDeliveries()
 	w.setAcceptsDeliveries(!w.tracker.View().StoppedStoringEntries() && (w.acceptsDeliveries || !w.tracker.MayNeedSnapshot()))
 	if !w.acceptsDeliveries {
 		w.refuseDeliveries()
@@ -19,39 +22,60 @@ func (w *Writer) step(ctx context.Context) error {
 	select {
 	case j := <-w.snapshotInstalls:
 		return w.runInstall(ctx, j)
-	case t := <-w.tasks:
-		return w.runTask(ctx, t)
 	default:
 	}
 	now := time.Now()
+	kind, at, isWaiting := w.nextTransaction(now)
 	switch {
 	case !now.Before(w.nextPinAttemptAt):
 		return w.pinNextPrefixes(ctx)
 	case now.Sub(w.nextTickAt) > maxTickDelay:
 		return w.runTick(ctx, now)
-	case w.isGroupCommitDue(now):
-		return withTxTimeout(ctx, func(ctx context.Context) error {
-			writes, err := w.appendWrites(ctx, w.canPiggybackMerge())
-			w.pacer.schedule(now, time.Now(), w.cfg.MinGroupCommitInterval, writes)
-			return err
-		})
-	case w.hasEntriesToMerge() && !now.Before(w.nextMergeAt):
-		return withTxTimeout(ctx, w.mergeRemoteEntries)
+	case isWaiting && !at.After(now):
+		return withTxTimeout(ctx, func(ctx context.Context) error { return w.runTransaction(ctx, kind, now) })
 	case !now.Before(w.nextTickAt):
 		return w.runTick(ctx, now)
+	case isWaiting && at.Before(w.nextTickAt):
+		return w.waitForWork(ctx, at)
 	default:
-		return w.waitForWork(ctx, now)
+		return w.waitForWork(ctx, w.nextTickAt)
 	}
 }
 
-// isGroupCommitDue reports whether queued writes should be committed now. A merge that was due earlier goes first,
-// unless it can share their transaction.
-func (w *Writer) isGroupCommitDue(now time.Time) bool {
-	at := w.pacer.nextCommitAt()
-	if w.currentRequest == nil || now.Before(at) {
-		return false
+// nextTransaction asks the scheduler what to do next, and when.
+func (w *Writer) nextTransaction(now time.Time) (kind schedule.Kind, at time.Time, isWaiting bool) {
+	w.mayHaveEntriesToApply = w.prefetchEnded.Swap(false) || w.mayHaveEntriesToApply
+	q := schedule.Queues{Length: w.queues.lengths(), MergeIsSmall: w.mayAppend() && w.canPiggybackMerge()}
+	if w.hasEntriesToMerge() {
+		q.Length[schedule.Merges] = 1
 	}
-	return !w.hasEntriesToMerge() || !w.nextMergeAt.Before(at) || w.mayAppend() && w.canPiggybackMerge()
+	if q.Length[schedule.Batches] > 0 {
+		w.scheduler.PeerLag = w.tracker.View().LagOfHealthyPeers()
+	}
+	return w.scheduler.Next(now, q)
+}
+
+// runTransaction commits the waiting requests, or one slice of another kind of work. A returned error makes the writer
+// reconnect to the database.
+func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now time.Time) (err error) {
+	if r := w.queues.first(kind); r != nil && r.task != nil {
+		w.queues.pop(kind)
+		return w.runTask(ctx, r)
+	}
+	t, commits, maxRows := schedule.Transaction{Kind: kind, Start: now}, w.session.Head().CommitCount, math.MaxInt
+	if kind != schedule.Requests {
+		maxRows = min(w.scheduler.Rows(kind, now), w.cfg.MaxRowsPerSlice)
+	}
+	if kind == schedule.Merges {
+		t.Rows, err = w.mergeRemoteEntries(ctx, maxRows)
+	} else {
+		g := &commitGroup{kind: kind, maxRows: maxRows}
+		err = w.appendWrites(ctx, g)
+		t.Rows, t.WithMerge, t.ExpectedRequests = g.rows+rowsOfEntries(g.piggybackedMerge.toApply...), !g.piggybackedMerge.empty(), g.expectedRequests
+	}
+	t.Committed = w.session.Head().CommitCount > commits
+	w.recordTransaction(t)
+	return err
 }
 
 // withTxTimeout calls do with a context that ignores the cancellation of ctx, and expires after txTimeout.
@@ -61,89 +85,21 @@ func withTxTimeout(ctx context.Context, do func(context.Context) error) error {
 	return do(ctx)
 }
 
-func (w *Writer) hasEntriesToMerge() bool {
-	return w.acceptsDeliveries && (len(w.pendingDeliveries) > 0 || w.mayHaveEntriesToApply)
-}
-
-// maxPiggybackedEvents bounds the remote events that are merged in a transaction of local writes. That many take about 3 ms.
-const maxPiggybackedEvents = 200
-
-// canPiggybackMerge reports whether the pending merge is small enough to share a transaction with local writes.
-func (w *Writer) canPiggybackMerge() bool {
-	if !w.hasEntriesToMerge() || w.lastMergeHitLimit || w.mergePauseReason != "" || !w.disk.fullSince.IsZero() {
-		return false
-	}
-	for origin, p := range w.session.Positions() {
-		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.hasUnreadableEntry {
-			return false // Some entries would first have to be read back from the database.
-		}
-	}
-	n := 0
-	for _, d := range w.pendingDeliveries {
-		n += countEvents(d.entries)
-	}
-	return n <= maxPiggybackedEvents
-}
-
-// scheduleNextMerge schedules the next merge of peers' entries, given the size in events and the start time of the merge that
-// has just finished.
-func (w *Writer) scheduleNextMerge(events int, start time.Time) {
-	w.pollQueues()                                                           // Pick up writes that arrived during the merge, because they delay the next merge.
-	catchingUp := w.lastMergeHitLimit || events >= w.cfg.MaxEventsPerMerge/2 // A single peer's backlog arrives in batches of half the limit.
-	if at := nextMergeAt(start, time.Now(), w.cfg.MinMergeInterval, events, catchingUp, w.currentRequest != nil); at.After(w.nextMergeAt) {
-		w.nextMergeAt = at
-	}
-}
-
-// requestQueue returns the channel of write requests. While a request is being processed it returns nil, which disables
-// the select case. Further requests thus stay in the channel, whose capacity limits the queue.
-func (w *Writer) requestQueue() <-chan *writeRequest {
-	if w.currentRequest != nil {
-		return nil
-	}
-	return w.requests
-}
-
-// pollQueues receives the next request and all pending deliveries, without blocking.
-func (w *Writer) pollQueues() {
-	for {
-		select {
-		case r := <-w.requestQueue():
-			w.currentRequest = r
-		case d := <-w.deliveries:
-			w.pendingDeliveries = append(w.pendingDeliveries, d)
-		default:
-			return
-		}
-	}
-}
-
-// waitForWork blocks until a request, delivery, snapshot or task arrives, or until a timer is due.
-func (w *Writer) waitForWork(ctx context.Context, now time.Time) error {
-	due := w.nextTickAt
-	if at := w.pacer.nextCommitAt(); w.currentRequest != nil && at.Before(due) {
-		due = at
-	}
-	if w.hasEntriesToMerge() && w.nextMergeAt.Before(due) {
-		due = w.nextMergeAt
-	}
+// waitForWork blocks until a request, delivery or snapshot arrives, or until the time due.
+func (w *Writer) waitForWork(ctx context.Context, due time.Time) error {
 	if len(w.pendingPins) > 0 && w.nextPinAttemptAt.Before(due) {
 		due = w.nextPinAttemptAt
 	}
-	w.wakeTimer.Reset(due.Sub(now))
+	w.wakeTimer.Reset(time.Until(due))
 	defer w.wakeTimer.Stop()
 	select {
 	case <-ctx.Done():
 	case <-w.wakeTimer.C:
-	case <-w.pacer.allArrived:
-	case r := <-w.requestQueue():
-		w.currentRequest = r
+	case <-w.queues.wake:
 	case d := <-w.deliveries:
 		w.pendingDeliveries = append(w.pendingDeliveries, d)
 	case j := <-w.snapshotInstalls:
 		return w.runInstall(ctx, j)
-	case t := <-w.tasks:
-		return w.runTask(ctx, t)
 	}
 	return nil
 }

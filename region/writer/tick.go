@@ -29,6 +29,7 @@ const maxTickDelay = 500 * time.Millisecond
 
 // runTick runs a tick, and schedules the next one.
 func (w *Writer) runTick(ctx context.Context, now time.Time) error {
+	w.measureLoad(now)
 	interval := w.tickInterval()
 	defer func() { w.nextTickAt = time.Now().Add(interval) }()
 	return withTxTimeout(ctx, func(ctx context.Context) error { return w.tick(ctx, now) })
@@ -40,7 +41,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
 		return err
 	}
-	w.markEscrowAccountInUse(nil)
+	w.markEscrowAccountInUse()
 	if w.ownLogRecovery.RollbackSuspicion != region.NoSuspicion && w.tracker.View().HasAllOwnWrites() {
 		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err

@@ -34,10 +34,12 @@ func (w *Writer) markTraced(g *commitGroup, e *region.Entry) {
 // entries are remembered.
 func (w *Writer) IsEntryTraced(p region.Position) bool { return w.tracedEntries.Has(p) }
 
-// logCommitted logs the position of the committed entry e for each traced request in the group commit. The entry may be
-// nil.
-func (g *commitGroup) logCommitted(e *region.Entry) {
-	if e != nil && e.Traced {
+// logCommitted logs the positions of the committed entries for each traced request in the group commit.
+func (g *commitGroup) logCommitted(entries []*region.Entry) {
+	for _, e := range entries {
+		if !e.Traced {
+			continue
+		}
 		for _, t := range g.traces(e) {
 			t.LogCommit(e)
 		}

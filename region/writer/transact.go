@@ -5,58 +5,76 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// task is a short function to run on the writer's goroutine.
+// task is a transaction of the garbage collector or of an index build.
 type task struct {
-	do   func(ctx context.Context) error
-	done chan error // buffered, so that the writer never blocks on it
+	rows   *state.Rows
+	change func(*state.Tx) (floor crdt.Stamp, commit bool)
+
+	took, nextSlice time.Duration
+	err             error
 }
 
-// Transact changes rows locally without writing a log entry, for garbage collection. It loads rows, calls the function
-// change, and commits if that returns true. change also returns floor, the highest timestamp of the tombstones that it
-// has removed.
+// Transact changes rows locally without writing a log entry. It loads rows, calls the function change, and commits if
+// that returns true. change also returns floor, the highest timestamp of the tombstones that it has removed.
 //
-// Transact returns how long it occupied the writer. Client writes wait meanwhile, so the caller must keep rows small
-// and pause between calls. Only Config.RunInBackground may call Transact.
-func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
-	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
-		if err := w.session.LoadReadSet(ctx, rows); err != nil {
-			return err
-		}
-		tx := state.NewTx(w.cfg.Region, rows)
-		if floor, commit := change(tx); commit {
-			return w.commit(ctx, &store.Commit{Rows: rows, LedgerDelta: &tx.Ledger, MaxPurgedStamp: floor, FailIfLocked: true})
-		}
-		return nil
-	}}
-	select {
-	case w.tasks <- t:
-	case <-ctx.Done():
-		return 0, ctx.Err()
+// Requests wait meanwhile, so the caller must size its transactions by the results: took is the time of this one, and
+// nextSlice is what the next one should take. Both exclude the fixed cost of a commit. Only Config.RunInBackground may
+// call Transact.
+func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took, nextSlice time.Duration, err error) {
+	r := &request{kind: schedule.Garbage, task: &task{rows: rows, change: change}, done: make(chan struct{}), admittedAt: time.Now()}
+	if rows.IndexChange != nil {
+		r.kind = schedule.IndexBuilds
 	}
-	begun := time.Now()
-	err := <-t.done
-	return time.Since(begun), err
+	if w.prefetch(ctx, r.kind, nil, rows.Accesses); ctx.Err() != nil {
+		return 0, 0, ctx.Err()
+	}
+	w.queues.push(r)
+	<-r.done // The end of the session fails a task that is still queued.
+	return r.task.took, r.task.nextSlice, r.task.err
 }
 
-// runTask runs a background task, and returns an error only if the writer must reconnect to the database. A failed SQL
-// statement fails only the task, so that clients can write while garbage collection is stalled.
-func (w *Writer) runTask(ctx context.Context, t *task) error {
-	if !w.disk.fullSince.IsZero() {
-		t.done <- errDiskFull
-		return nil
-	}
-	err := withTxTimeout(ctx, t.do)
-	t.done <- err
-	switch {
-	case store.IsDiskFull(err):
-		w.noteDiskFull(err)
-		w.publishState() // Announce the full disk, which makes the region ineligible as a leader.
-	case !store.IsStatementError(err):
+// runTask runs the task of r. A returned error makes the writer reconnect to the database.
+func (w *Writer) runTask(ctx context.Context, r *request) (broken error) {
+	defer close(r.done)
+	t, done := r.task, schedule.Transaction{Kind: r.kind, Start: time.Now()}
+	w.recordQueueTime(r.kind, done.Start.Sub(r.admittedAt))
+	t.err, broken = w.runMaintenance(ctx, func(ctx context.Context) (err error) {
+		done.Committed, err = w.commitTask(ctx, t)
 		return err
+	})
+	t.took, t.nextSlice = w.recordTransaction(done), w.scheduler.Slice(r.kind, time.Now())
+	return broken
+}
+
+// runMaintenance calls do, and returns its error as failure. broken is set only if the writer must reconnect to the
+// database. A failed SQL statement does not require that, so that clients can write while maintenance is stalled.
+func (w *Writer) runMaintenance(ctx context.Context, do func(context.Context) error) (failure, broken error) {
+	if !w.disk.fullSince.IsZero() {
+		return errDiskFull, nil
 	}
-	return nil
+	switch failure = withTxTimeout(ctx, do); {
+	case store.IsDiskFull(failure):
+		w.noteDiskFull(failure)
+		w.publishState() // Announce the full disk, which makes the region ineligible as a leader.
+	case !store.IsStatementError(failure):
+		broken = failure
+	}
+	return failure, broken
+}
+
+func (w *Writer) commitTask(ctx context.Context, t *task) (committed bool, err error) {
+	if err := w.session.LoadReadSet(ctx, t.rows); err != nil {
+		return false, err
+	}
+	tx := state.NewTx(w.cfg.Region, t.rows)
+	floor, commit := t.change(tx)
+	if commit {
+		err = w.commit(ctx, &store.Commit{Rows: t.rows, LedgerDelta: &tx.Ledger, MaxPurgedStamp: floor, FailIfLocked: true})
+	}
+	return commit && err == nil, err
 }

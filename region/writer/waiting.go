@@ -3,11 +3,21 @@ package writer
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+)
+
+const (
+	// maxRowsStoredAhead is the number of unapplied rows of a log from which further deliveries wait.
+	maxRowsStoredAhead = 500
+	// maxQueuedRows limits the unapplied rows of a log in memory. Later ones are prefetched again when they are read back.
+	maxQueuedRows = 4000
+	// inboxPageBytes is how much of a log is read back from the inbox at once.
+	inboxPageBytes = 64 << 10
 )
 
 // unappliedQueue holds entries of a remote log that are stored but not applied.
@@ -16,6 +26,9 @@ import (
 type unappliedQueue struct {
 	entries            []*region.Entry
 	payloadBytes       int
+	rows               int
+	isPrefetching      atomic.Bool
+	lastAppliedAt      time.Time
 	lastAddedAt        time.Time // when the last entry was added
 	blockedSince       time.Time // when entries[0] was first found blocked
 	hasUnreadableEntry bool      // whether applying this log has stopped because a stored entry cannot be read
@@ -31,13 +44,14 @@ func (w *Writer) unappliedQueueOf(o crdt.Origin) *unappliedQueue {
 func (l *unappliedQueue) add(e *region.Entry) {
 	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
 	l.payloadBytes += len(e.Payload)
+	l.rows += rowsOfEntries(e)
 }
 
 // queueUnappliedEntry keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
 func (w *Writer) queueUnappliedEntry(e *region.Entry, p region.LogProgress) {
 	log := w.unappliedQueueOf(e.Origin)
-	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog || len(log.entries) == 0) {
+	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog && log.rows < maxQueuedRows || len(log.entries) == 0) {
 		log.add(e)
 	}
 }
@@ -49,7 +63,7 @@ func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 		if len(log.entries) > 0 || p.Applied == p.Stored || log.hasUnreadableEntry {
 			continue
 		}
-		records, err := w.session.ReadReceivedEntries(ctx, origin, p.Applied+1, w.cfg.MaxUnappliedBytesPerLog/2)
+		records, err := w.session.ReadReceivedEntries(ctx, origin, p.Applied+1, min(inboxPageBytes, w.cfg.MaxUnappliedBytesPerLog))
 		if err != nil {
 			return err
 		}
@@ -58,6 +72,7 @@ func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 			w.metrics.stoppedLogs.WithLabelValues(origin.Region).Set(1)
 			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
 		}
+		w.prefetchInBackground(log)
 	}
 	return nil
 }
@@ -77,22 +92,22 @@ func (l *unappliedQueue) addEncodedEntries(records []region.EncodedEntry, first 
 	return nil
 }
 
-// selectEntriesToApply returns the entries to apply next, with about limit events in total. Each entry follows its
+// selectEntriesToApply returns the entries to apply next, with about limit rows in total. Each entry follows its
 // predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
 // depend on each other.
 func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 	var run []*region.Entry
-	events, applied := 0, w.applied.Clone()
-	for progress := true; progress && events < limit; {
+	rows, applied := 0, w.applied.Clone()
+	for progress := true; progress && rows < limit; {
 		before := len(run)
 		for origin, log := range w.unappliedQueues {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
-				if events >= limit || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
+				if rows >= limit || log.isPrefetching.Load() || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
 					break
 				}
 				run = append(run, e)
 				applied[origin] = e.Seq
-				events += len(e.Events)
+				rows += rowsOfEntries(e)
 			}
 		}
 		progress = len(run) > before
@@ -101,7 +116,7 @@ func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 	for _, log := range w.unappliedQueues {
 		left += len(log.entries)
 	}
-	w.lastMergeHitLimit = events >= limit
+	w.lastMergeHitLimit = rows >= limit
 	w.mayHaveEntriesToApply = w.lastMergeHitLimit && left > 0
 	return run
 }
@@ -143,9 +158,10 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 	for origin, log := range w.unappliedQueues {
 		for len(log.entries) > 0 && log.entries[0].Seq <= w.applied[origin] {
 			log.payloadBytes -= len(log.entries[0].Payload)
+			log.rows -= rowsOfEntries(log.entries[0])
 			log.entries[0] = nil
 			log.entries = log.entries[1:]
-			log.blockedSince = time.Time{}
+			log.blockedSince, log.lastAppliedAt = time.Time{}, time.Now()
 		}
 		if len(log.entries) == 0 {
 			log.entries = nil

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/trace"
@@ -27,29 +28,28 @@ type Writer struct {
 	tracker *position.Tracker
 	metrics *metrics
 
-	requests         chan *writeRequest
+	queues           queues
+	prefetchEnded    atomic.Bool // whether entries from the inbox have become ready since the last step
 	deliveries       chan *delivery
 	snapshotInstalls chan *installRequest
-	tasks            chan *task
 	committedEntries chan region.EncodedEntry
-	pacer            groupPacer
-	groupCommitCount atomic.Uint64             // the number of group commits started so far
 	tracedEntries    trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
 
 	mu                        sync.Mutex
-	acceptsWrites             bool          // whether writes are accepted
 	acceptingDeliveriesSignal chan struct{} // a channel that is closed while the writer accepts entries from peers
 	reportedRollback          reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
 	session               Session
+	background            *backgroundGroup
+	scheduler             schedule.Scheduler
+	load                  loadMeter
 	ownLogRecovery        recovery.LogMachine
 	escrowAccountInUse    crdt.Origin                   // the latest escrow account that this database has used; stock in an unused account reveals a rollback
 	hadSession            bool                          // whether this process has opened a session before
 	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
 	entryDepsByRegion     map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
 	lastEntryNeedingAck   region.Position               // the latest local entry whose client waits for replication to a peer
-	currentRequest        *writeRequest                 // the request whose writes go into the next group commit, or nil
 	pendingDeliveries     []*delivery                   // the batches of entries received from peers that are not stored yet
 	unappliedQueues       map[crdt.Origin]*unappliedQueue
 	acceptsDeliveries     bool              // whether entries from peers are accepted; false while the database may need a snapshot
@@ -66,11 +66,16 @@ type Writer struct {
 	purgedTextDeletions   state.PurgedTextDeletions
 	activeErasures        region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
 	wakeTimer             *time.Timer
-	nextMergeAt           time.Time // earliest start of the next merge
 	nextTickAt            time.Time
 	nextPinAttemptAt      time.Time
 	nextDiskProbeAt       time.Time // when a full disk is tried again
 	lastStepAt            time.Time // when the writer's loop last began an iteration; used to detect a paused process
+}
+
+// backgroundGroup holds the goroutines of one database session. Their context is cancelled when the session ends.
+type backgroundGroup struct {
+	sync.WaitGroup
+	ctx context.Context
 }
 
 // New returns a writer that is not running.
@@ -78,13 +83,12 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	cfg = cfg.withDefaults()
 	return &Writer{
 		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
-		requests:                  make(chan *writeRequest, cfg.MaxQueuedRequests),
+		queues:                    queues{maxAdmitted: cfg.MaxQueuedRequests, limit: cfg.MaxQueuedRequests, wake: make(chan struct{}, 1)},
+		scheduler:                 schedule.Scheduler{MinWriteInterval: cfg.MinGroupCommitInterval, MinMergeInterval: cfg.MinMergeInterval},
 		deliveries:                make(chan *delivery, 16),
 		snapshotInstalls:          make(chan *installRequest),
-		tasks:                     make(chan *task),
 		committedEntries:          make(chan region.EncodedEntry, 256),
 		acceptingDeliveriesSignal: make(chan struct{}),
-		pacer:                     groupPacer{allArrived: make(chan struct{}, 1)},
 		wakeTimer:                 time.NewTimer(0),
 	}
 }
@@ -138,9 +142,11 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	actions := w.noteRecoveryEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, txTimeout)
 	defer cancel()
+	begun := time.Now()
 	if err := session.ConfirmDurable(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
 		return err
 	}
+	w.scheduler.RecordEmptyCommit(time.Since(begun))
 	defer w.noteRecoveryEvent(recovery.SessionClosed, session)
 	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // After a normal restart the account may hold stock, which must not be mistaken for a rollback.
 		w.escrowAccountInUse = account.Name
@@ -149,7 +155,10 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 		return err
 	}
 	w.tracker.RestorePins(session.PinnedPrefixes(), w.savedPins)
-	w.session, w.entryDepsByRegion, w.hadSession = session, nil, true
+	ctx, stop := context.WithCancel(ctx)
+	w.session, w.background, w.entryDepsByRegion, w.hadSession = session, &backgroundGroup{ctx: ctx}, nil, true
+	defer w.background.Wait()
+	defer stop()
 	if err := w.reloadFromDatabase(ctx); err != nil {
 		return err
 	}
@@ -161,13 +170,10 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	if isReconnect {
 		w.cfg.Logger.Info("the database is open again", region.EntryAttr(session.Head().Origin, session.Head().Seq))
 	}
-	w.setAcceptsWrites(true)
+	w.queues.setOpen(true)
 	defer w.stopAccepting()
-	ctx, stop := context.WithCancel(ctx)
-	var background sync.WaitGroup
-	defer background.Wait()
-	defer stop()
-	background.Go(func() { w.cfg.RunInBackground(ctx) })
+	defer stop() // The jobs must not take the refusals for failures.
+	w.background.Go(func() { w.cfg.RunInBackground(ctx) })
 	for ctx.Err() == nil {
 		if err := w.step(ctx); err != nil {
 			return err
@@ -206,24 +212,10 @@ func (w *Writer) reloadFromDatabase(ctx context.Context) error {
 	return nil
 }
 
-func (w *Writer) setAcceptsWrites(open bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.acceptsWrites = open
-}
-
-// refuseWrites fails all queued writes that are not part of a group commit yet.
-func (w *Writer) refuseWrites() {
-	for w.pollQueues(); w.currentRequest != nil; w.pollQueues() {
-		w.currentRequest.failRemainingWrites(region.ErrUnavailable)
-		w.currentRequest = nil
-	}
-}
-
 // stopAccepting refuses all pending and future writes and deliveries. It is called when a session ends.
 func (w *Writer) stopAccepting() {
-	w.setAcceptsWrites(false)
+	w.queues.setOpen(false)
 	w.setAcceptsDeliveries(false)
-	w.refuseWrites()
+	w.queues.refuseWrites()
 	w.refuseDeliveries()
 }

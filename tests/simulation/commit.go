@@ -25,9 +25,7 @@ func (s *writerSession) runTransaction(ctx context.Context, c *store.Commit, cha
 		if c != nil { // the log tables' partitions are created before the transaction, and remain if it fails
 			d.tables = d.tables.clone()
 			d.tables.createPartitions(c.ReceivedEntries)
-			if c.LocalEntry != nil {
-				d.tables.createPartitions([]*region.Entry{c.LocalEntry})
-			}
+			d.tables.createPartitions(c.LocalEntries)
 		}
 	})
 	if broken {
@@ -59,8 +57,8 @@ func (s *writerSession) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.logHead
 	next.MaxPurgedStamp, next.CommitCount = max(next.MaxPurgedStamp, c.MaxPurgedStamp), next.CommitCount+1
 	next.MaxAppliedFormat = max(next.MaxAppliedFormat, c.Rows.NewestAppliedFormat)
-	if c.LocalEntry != nil {
-		next.LogHead = region.LogHead{Seq: c.LocalEntry.Seq, Ordinal: c.LocalEntry.LastOrdinal(), Checksum: c.LocalEntry.Checksum}
+	if e := c.LastLocalEntry(); e != nil {
+		next.LogHead = region.LogHead{Seq: e.Seq, Ordinal: e.LastOrdinal(), Checksum: e.Checksum}
 	}
 	change := captureChanges(c.Rows, c.LedgerDelta)
 	s.store.mu.Lock()
@@ -74,9 +72,7 @@ func (s *writerSession) Commit(ctx context.Context, c *store.Commit) error {
 		maps.Copy(t.logPositions, c.Positions)
 		change(t)
 		t.append(c.ReceivedEntries...)
-		if c.LocalEntry != nil {
-			t.append(c.LocalEntry)
-		}
+		t.append(c.LocalEntries...)
 		s.lastCommittedTables = t
 		return nil
 	})

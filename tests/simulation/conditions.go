@@ -32,12 +32,17 @@ func (w *World) checkETags(a, b observedState) {
 	}
 }
 
-// checkConditions checks that each conditional write in e replaces the value that its client read. It skips e unless t
-// is the state just before it, which is not so if the same commit merges entries of peers.
-func (w *World) checkConditions(t *tables, e *region.Entry) {
-	for i, ev := range e.Events {
+// checkConditions checks that each conditional write in entries replaces the value that its client read. It skips them
+// unless t is the state just before them, which is not so if the same commit merges entries of peers.
+func (w *World) checkConditions(t *tables, entries []*region.Entry) {
+	var events []region.Event
+	for _, e := range entries {
+		events = append(events, e.Events...)
+	}
+	e := entries[0]
+	for i, ev := range events {
 		if want, conditional := w.expectedValues[strings.Trim(ev.Value, `"`)]; conditional && t != nil && t.logHead.Seq+1 == e.Seq && t.appliedVector().Covers(e.Deps) {
-			got := valueAfter(t.readItem(region.Ref{Class: ev.Class(), Key: ev.Key}), e.Events[:i])
+			got := valueAfter(t.readItem(region.Ref{Class: ev.Class(), Key: ev.Key}), events[:i])
 			w.check("condition", got == want, "%s writes %s over %s, on the condition that the record is %s", e.Origin, ev.Value, got, want)
 		}
 	}

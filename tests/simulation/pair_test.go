@@ -162,8 +162,8 @@ func (w *pair) commit(p *party, c *store.Commit) {
 func (w *pair) settle(p *party, c *store.Commit, head store.LogHead) {
 	p.session.Close()
 	w.acquire(p)
-	if c.LocalEntry != nil {
-		wrote, err := p.session.WasCommitted(c.LocalEntry, head)
+	if c.LastLocalEntry() != nil {
+		wrote, err := p.session.WasCommitted(c.LastLocalEntry(), head)
 		w.logf("wrote %t: %v", wrote, failure(err))
 	}
 }
@@ -217,7 +217,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	c := &store.Commit{Rows: rows, LedgerDelta: &plan.Ledger}
 	if len(plan.Entry.Events) > 0 {
 		plan.Entry.Encode(nil, head.Checksum)
-		c.LocalEntry = &plan.Entry
+		c.LocalEntries = []*region.Entry{&plan.Entry}
 	}
 	return c
 }

@@ -126,8 +126,8 @@ func (w *World) send(at string, req request.Request) (status int, header http.He
 
 // trackErasures records the progress of the erasures in a commit, and returns their trigger events. When an erasure is
 // done, it checks that no region holds the person's data (I17). Regions restored after their own purge are exempt.
-func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
-	for _, ev := range c.LocalEntry.Events {
+func (w *World) trackErasures(name string, c *store.Commit, e *region.Entry) (events []string) {
+	for _, ev := range e.Events {
 		if ev.Erasure == nil {
 			continue
 		}

@@ -92,7 +92,7 @@ func (m *machine) start() {
 	aging.Retention.LogAge = m.world.logRetention()
 	n, err := node.New(p.ctx, node.Config{
 		Region: m.name, Topology: m.withIndexes(aging), TopologyReloads: &topology.ReloadFeed{Topologies: p.topologyReloads}, DSN: "simulated", StoreDir: "simulated", LogEntriesPerPartition: 16,
-		Writer: writer.Config{MaxRowsDroppedPerTx: maxRowsDroppedPerTx}, Machine: p, Dial: p.dial, Logger: m.world.logger.With("region", m.name),
+		Writer: m.world.writerConfig(), Machine: p, Dial: p.dial, Logger: m.world.logger.With("region", m.name),
 	})
 	if err != nil {
 		panic(err) // no schedule can produce an invalid configuration
@@ -235,3 +235,13 @@ func (p *process) subscribe(reader *peerConnection, conn context.Context) {
 func (s streamServer) Size() int64  { return 0 }
 func (s streamServer) Dir() string  { return "" }
 func (s streamServer) Close() error { return nil }
+
+// writerConfig returns the writer's limits for this seed. Half of the seeds cut even small commits into several entries,
+// and small merges into several slices.
+func (w *World) writerConfig() writer.Config {
+	c := writer.Config{MaxRowsDroppedPerTx: maxRowsDroppedPerTx}
+	if w.seed/2%2 == 1 {
+		c.RowsPerEntry, c.MaxRowsPerSlice = 1, 3
+	}
+	return c
+}

@@ -117,3 +117,11 @@ func (d *simStore) TextsNeedingGC(ctx context.Context, after string, limit int) 
 }
 
 func (d *simStore) PreloadTexts(context.Context, ...string) (size int, err error) { return 0, nil }
+
+// Prefetch does nothing, because the simulated database has no cache.
+func (d *simStore) Prefetch(context.Context, bool, func() []state.Access) {}
+
+// EstimateGarbage adds nothing to the backlog that the jobs have seen, because the simulated tables are small.
+func (d *simStore) EstimateGarbage(context.Context, store.GarbageQuery) (all, collectable int, err error) {
+	return 0, 0, nil
+}

@@ -107,7 +107,7 @@ func TestStore_PlansWithoutTheDatabase(t *testing.T) {
 		}
 		e := &region.Entry{Origin: head.Origin, Seq: 1, FirstOrdinal: 1, CommittedAt: time.Unix(0, 0)}
 		e.Encode(nil, head.Checksum)
-		c.LocalEntry = e
+		c.LocalEntries = []*region.Entry{e}
 		if err := session.Commit(t.Context(), c); !errors.Is(err, store.ErrUnknownOutcome) {
 			t.Errorf("the commit: %v, want %v", err, store.ErrUnknownOutcome)
 		}

@@ -131,16 +131,20 @@ func (w *World) onEvent(name, event string, c *store.Commit) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	happens := []string{event}
-	if event == "commits" && c != nil && c.LocalEntry != nil {
-		w.checkConditions(w.machines[name].database.currentTables(), c.LocalEntry)
+	var appended []*region.Entry
+	if c != nil {
+		appended = c.LocalEntries
+	}
+	if event == "commits" && len(appended) > 0 {
+		w.checkConditions(w.machines[name].database.currentTables(), appended)
 	}
 	if event == "committed" {
-		if c != nil && c.LocalEntry != nil {
-			w.checkSeqReuse(c.LocalEntry)
-			w.checkNoFutureStamps(c.LocalEntry)
-			w.noteDeletions(c.LocalEntry)
-			w.checkUnsyncedEpochJustified(c.LocalEntry)
-			happens = slices.Concat(happens, w.batchTriggerEvents(c.LocalEntry), w.trackErasures(name, c), transferTriggerEvents(c.LocalEntry))
+		for _, e := range appended {
+			w.checkSeqReuse(e)
+			w.checkNoFutureStamps(e)
+			w.noteDeletions(e)
+			w.checkUnsyncedEpochJustified(e)
+			happens = slices.Concat(happens, w.batchTriggerEvents(e), w.trackErasures(name, c, e), transferTriggerEvents(e))
 		}
 		w.checkCommit(name, c)
 	}
@@ -160,7 +164,7 @@ func hasEntriesFromRegion(c *store.Commit, of string) bool {
 	if c == nil {
 		return false
 	}
-	if c.LocalEntry != nil && c.LocalEntry.Origin.Region == of {
+	if e := c.LastLocalEntry(); e != nil && e.Origin.Region == of {
 		return true
 	}
 	for log := range c.Positions {

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/probe"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -32,6 +33,8 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "data", Usage: "`directory` for the stream (default: .pangea/<region>)"},
 			&cli.StringFlag{Name: "postgres", Usage: "database `address`, a URL or keywords as libpq understands them (default: as in topology.yaml)"},
 			&cli.StringFlag{Name: "postgres-password-file", Usage: "`file` with the database's password, read for each connection (default: as the address, or PGPASSFILE, says)"},
+			&cli.IntFlag{Name: "postgres-connections", Value: store.DefaultConnections, Usage: "highest `number` of connections to the database; more read cold data faster"},
+			&cli.StringFlag{Name: "cache-size", Value: "256MiB", Usage: "`size` of the cache of rows"},
 			&cli.StringFlag{Name: "clock", Usage: "source of timestamps: hlc, or wall to show the writes lost to clock skew (default: as in topology.yaml, or hlc)"},
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
 			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs"},
@@ -77,6 +80,9 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), RequirePeer: c.Bool("require-peer"), Logger: log,
+	}
+	if err := setLimits(&cfg, c.Int("postgres-connections"), c.String("cache-size")); err != nil {
+		return err
 	}
 	if err := checkPlaintextExposure(ctx, cfg, dataDir); err != nil {
 		return err

@@ -1,0 +1,137 @@
+package schedule
+
+import "time"
+
+const (
+	// groupWindow is how long after the start of a short commit of requests the writer stops waiting for its clients.
+	groupWindow = 2 * time.Millisecond
+	// maxCPUPerRow is the most processor time that a row is assumed to take. Any further time is a wait for the disk.
+	maxCPUPerRow = 100 * time.Microsecond
+)
+
+// Scheduler holds what the writer has done so far. It is not safe for concurrent use.
+type Scheduler struct {
+	// MinWriteInterval is the minimum time between the starts of two commits of requests, or of batches.
+	MinWriteInterval time.Duration
+	// MinMergeInterval is how long after the start of a merge a small merge may have a transaction of its own.
+	MinMergeInterval time.Duration
+	// Backlogs holds the backlog of each kind. The owner keeps it current.
+	Backlogs [NumKinds]Backlog
+	// PeerLag is how far the slowest healthy peer is behind this region's log. The owner keeps it current.
+	PeerLag time.Duration
+
+	last      [NumKinds]Transaction
+	lastKind  Kind
+	lastBulk  Kind
+	mergedAt  time.Time // the start of the last transaction that merged, with or without requests
+	notBefore [NumKinds]time.Time
+	fixedCost fixedCost
+	rowCosts  [NumKinds]RowCost
+}
+
+// Queues describes the work that is waiting.
+type Queues struct {
+	Length [NumKinds]int
+	// MergeIsSmall is true if the waiting merge may join a commit of requests.
+	MergeIsSmall bool
+}
+
+// Transaction describes a transaction of the writer.
+type Transaction struct {
+	Kind       Kind
+	Start, End time.Time
+	Rows       int
+	Committed  bool // false if it failed or changed nothing, so that its time says nothing about a commit
+	WithMerge  bool // true if a small merge has joined these requests
+	// ExpectedRequests is the length that the queue of requests will have if each client of this commit writes again.
+	ExpectedRequests int
+}
+
+func (t Transaction) took() time.Duration { return t.End.Sub(t.Start) }
+
+// Next returns the kind of the next transaction and its earliest start, which is not before now. ok is false if nothing
+// is waiting. Next changes nothing, and must be called again when more work arrives.
+func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
+	kind, at, ok = s.nextBulk(now, q)
+	if q.Length[Requests] == 0 {
+		return kind, at, ok
+	}
+	earliest := later(now, s.earliestStart(Requests, q))
+	if complete := later(earliest, s.groupCompleteAt(q)); !ok || at.After(complete) {
+		return Requests, complete, true
+	}
+	if hasTurn := s.lastKind != Requests || kind == Merges && q.MergeIsSmall; hasTurn && !earliest.After(at) {
+		return Requests, at, true
+	}
+	return kind, at, true
+}
+
+// nextBulk returns the bulk work that may start first. Kinds that may start now take turns.
+func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
+	for i := range NumKinds {
+		k := (s.lastBulk + 1 + i) % NumKinds
+		if k == Requests || q.Length[k] == 0 {
+			continue
+		}
+		if start := later(now, s.earliestStart(k, q)); !ok || start.Before(at) {
+			kind, at, ok = k, start, true
+		}
+	}
+	return kind, at, ok
+}
+
+func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {
+	at, last := s.notBefore[k], s.last[k]
+	if k == Requests || k == Batches {
+		at = later(at, last.Start.Add(s.MinWriteInterval))
+	}
+	switch {
+	case k == Batches:
+		return later(at, last.End.Add(s.pauseOfBatches()))
+	case k == Merges && q.MergeIsSmall:
+		return later(at, s.mergedAt.Add(s.MinMergeInterval))
+	}
+	return at
+}
+
+// groupCompleteAt returns until when the writer waits for further requests. A client that has received a response often
+// sends its next write at once, and a commit that waits for it saves a transaction. A single client never waits. The
+// wait may be as long as the last commit's processor time, so that commits become fewer and larger under load.
+func (s *Scheduler) groupCompleteAt(q Queues) time.Time {
+	last := s.last[Requests]
+	if q.Length[Requests] >= last.ExpectedRequests {
+		return time.Time{}
+	}
+	return last.Start.Add(max(groupWindow, last.took()+min(last.took(), time.Duration(last.Rows)*maxCPUPerRow)))
+}
+
+// Record adds a transaction that has ended, and returns its time beyond the fixed cost of a commit.
+func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
+	s.last[t.Kind], s.lastKind, variableCost = t, t.Kind, t.took()
+	if t.Kind == Merges || t.WithMerge {
+		s.mergedAt = t.Start
+	}
+	if t.Kind != Requests {
+		if s.lastBulk = t.Kind; t.Committed {
+			variableCost = max(0, t.took()-s.fixedCost.median())
+		}
+		s.rowCosts[t.Kind].Observe(t.Rows, variableCost)
+	}
+	if t.Committed && t.Rows > 0 {
+		s.fixedCost.observe(t.Rows, t.took())
+	}
+	return variableCost
+}
+
+// RecordEmptyCommit gives the scheduler a first estimate of the fixed cost of a commit.
+func (s *Scheduler) RecordEmptyCommit(took time.Duration) { s.fixedCost.observe(0, took) }
+
+// Suspend keeps work of kind k from starting before the given time.
+func (s *Scheduler) Suspend(k Kind, until time.Time) { s.notBefore[k] = until }
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

@@ -1,0 +1,145 @@
+package schedule
+
+import (
+	"testing"
+	"time"
+)
+
+const ms = time.Millisecond
+
+// model runs a Scheduler against a writer whose transactions take a fixed time, and 10 µs for each row.
+type model struct {
+	Scheduler
+	fixed        time.Duration
+	requestEvery time.Duration // the time between two requests; 0 for none
+	bulk         []Kind        // the kinds that always have work
+
+	busy        [NumKinds]time.Duration
+	lastRows    [NumKinds]int
+	longestWait time.Duration
+}
+
+const modelTime = 10 * time.Second
+
+func (m *model) run() *model {
+	start := time.Unix(1e9, 0)
+	m.RecordEmptyCommit(m.fixed)
+	for now, served := start, 0; now.Sub(start) < modelTime; {
+		var q Queues
+		for _, k := range m.bulk {
+			q.Length[k] = 1
+		}
+		if m.requestEvery > 0 {
+			q.Length[Requests] = int(now.Sub(start)/m.requestEvery) + 1 - served
+		}
+		kind, at, ok := m.Next(now, q)
+		if !ok || at.After(now) {
+			now = now.Add(ms / 10)
+			continue
+		}
+		rows := m.Rows(kind, now)
+		if kind == Requests {
+			if now.Sub(start) > time.Second {
+				m.longestWait = max(m.longestWait, now.Sub(start)-time.Duration(served)*m.requestEvery)
+			}
+			rows = min(q.Length[Requests], 1000)
+			served += rows
+		}
+		took := m.fixed + time.Duration(rows)*10*time.Microsecond
+		m.Record(Transaction{Kind: kind, Start: now, End: now.Add(took), Rows: rows, Committed: true})
+		now, m.busy[kind], m.lastRows[kind] = now.Add(took), m.busy[kind]+took, rows
+	}
+	return m
+}
+
+func (m *model) wantShare(t *testing.T, k Kind, least, most float64) {
+	t.Helper()
+	if share := float64(m.busy[k]) / float64(modelTime); share < least || share > most {
+		t.Errorf("%s got %.2f of the time, want %.2f to %.2f", k, share, least, most)
+	}
+}
+
+func allBulk() []Kind { return []Kind{Batches, Merges, Garbage, IndexBuilds} }
+
+func TestARequestWaitsForOneSlice(t *testing.T) {
+	m := (&model{fixed: ms / 2, requestEvery: 5 * ms, bulk: allBulk()}).run()
+	if m.longestWait > minSlice+2*m.fixed {
+		t.Errorf("a request waited for %s", m.longestWait)
+	}
+	for _, k := range allBulk() {
+		m.wantShare(t, k, 0.2, 0.25)
+	}
+}
+
+func TestNoKindStarvesUnderOverload(t *testing.T) {
+	m := (&model{fixed: ms / 2, requestEvery: time.Microsecond, bulk: allBulk()}).run()
+	m.wantShare(t, Requests, 0.4, 0.6)
+	for _, k := range allBulk() {
+		m.wantShare(t, k, 0.1, 0.25)
+	}
+}
+
+func TestSlices(t *testing.T) {
+	for name, c := range map[string]struct {
+		fixed, requestEvery, want time.Duration
+	}{
+		"beside requests":                    {ms / 2, 5 * ms, minSlice},
+		"alone":                              {ms / 2, 0, maxIdleSlice},
+		"beside requests, with slow commits": {10 * ms, 20 * ms, 10 * ms},
+		"alone, with slow commits":           {15 * ms, 0, 60 * ms},
+	} {
+		m := (&model{fixed: c.fixed, requestEvery: c.requestEvery, bulk: []Kind{Garbage}}).run()
+		if got := time.Duration(m.lastRows[Garbage]) * 10 * time.Microsecond; (got - c.want).Abs() > c.want/10 {
+			t.Errorf("%s: the rows of a slice take %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAGrowingBacklogSlowsClients(t *testing.T) {
+	for _, k := range []Kind{Merges, Garbage} {
+		for _, c := range []struct {
+			sizes       []int
+			least, most float64
+		}{{[]int{1e6, 9e5, 8e5}, 0.2, 0.45}, {[]int{1e5, 5e4, 1e5}, 0.7, 1}} {
+			m := &model{fixed: ms / 2, requestEvery: time.Microsecond, bulk: []Kind{Batches, k}}
+			var trend Trend
+			for _, size := range c.sizes {
+				m.Backlogs[k] = trend.Observe(size)
+			}
+			m.run().wantShare(t, k, c.least, c.most)
+			m.wantShare(t, Batches, 0.02, 0.3)
+		}
+	}
+}
+
+func TestBatchesSlowDownToAFloorWhileAPeerLags(t *testing.T) {
+	for lag, want := range map[time.Duration]float64{toleratedPeerLag: 1, toleratedPeerLag + peerLagPerPause: 0.5, time.Hour: 0.1} {
+		(&model{Scheduler: Scheduler{PeerLag: lag}, fixed: ms, bulk: []Kind{Batches}}).run().wantShare(t, Batches, want-0.02, want+0.02)
+		(&model{Scheduler: Scheduler{PeerLag: lag}, fixed: ms, requestEvery: time.Microsecond}).run().wantShare(t, Requests, 0.99, 1.01)
+	}
+}
+
+func TestNext_AfterACommitOfRequests(t *testing.T) {
+	start := time.Unix(1e9, 0)
+	for name, c := range map[string]struct {
+		took           time.Duration
+		clients        int
+		queues         Queues
+		want           Kind
+		wantAfterStart time.Duration
+	}{
+		"one client is back":          {ms / 2, 1, Queues{Length: [NumKinds]int{Requests: 1}}, Requests, ms / 2},
+		"three of four are back":      {ms / 2, 4, Queues{Length: [NumKinds]int{Requests: 3}}, Requests, groupWindow},
+		"a busy processor":            {16 * ms, 200, Queues{Length: [NumKinds]int{Requests: 1}}, Requests, 32 * ms},
+		"a slow disk":                 {100 * ms, 10, Queues{Length: [NumKinds]int{Requests: 1}}, Requests, 101 * ms},
+		"a small merge alone":         {ms, 1, Queues{[NumKinds]int{Merges: 1}, true}, Merges, 8 * ms},
+		"a small merge that can join": {9 * ms, 4, Queues{[NumKinds]int{Requests: 1, Merges: 1}, true}, Requests, 9 * ms},
+		"a large merge":               {ms, 1, Queues{Length: [NumKinds]int{Requests: 1, Merges: 1}}, Merges, ms},
+	} {
+		s := Scheduler{MinMergeInterval: 8 * ms}
+		s.Record(Transaction{Start: start, End: start.Add(c.took), Rows: c.clients, WithMerge: true, ExpectedRequests: c.clients})
+		if kind, at, _ := s.Next(start.Add(c.took), c.queues); kind != c.want || at.Sub(start) != c.wantAfterStart {
+			t.Errorf("%s: %s after %s, want %s after %s", name, kind, at.Sub(start), c.want, c.wantAfterStart)
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package schedule
+
+import "time"
+
+const (
+	minSlice     = 2500 * time.Microsecond
+	maxIdleSlice = 30 * time.Millisecond
+	maxSlice     = 250 * time.Millisecond
+	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
+	idleTimePerSlice = 100
+
+	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
+	growthPerPressure = 5000
+	// toleratedPeerLag is the lag of a peer from which batches pause.
+	toleratedPeerLag = time.Second
+	// peerLagPerPause is the further lag at which the pause is as long as a slice.
+	peerLagPerPause = 200 * time.Millisecond
+	// maxPausePerSlice leaves batches a tenth of the writer's time in any case.
+	maxPausePerSlice = 9
+	maxPause         = time.Second
+)
+
+// Slice returns how long the next transaction of the bulk work k should take, beyond the fixed cost of a commit.
+func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
+	requests := s.last[Requests]
+	beside := min(requests.took(), s.fixedCost.median()+time.Duration(requests.Rows)*maxCPUPerRow/4)
+	if k == Merges { // Among three regions, the peers write twice as much as this one.
+		beside *= 2
+	}
+	idle := min(now.Sub(requests.End)/idleTimePerSlice, max(maxIdleSlice, 4*s.fixedCost.median()))
+	return min(scale(max(minSlice, beside, idle), 1+s.pressure(k)), maxSlice)
+}
+
+// Rows returns how many rows the next transaction of the bulk work k should have.
+func (s *Scheduler) Rows(k Kind, now time.Time) int { return s.rowCosts[k].Rows(s.Slice(k, now)) }
+
+// pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
+func (s *Scheduler) pressure(k Kind) float64 {
+	return float64(s.Backlogs[k].Growth) / growthPerPressure
+}
+
+// pauseOfBatches returns the time between the end of a slice of batches and the start of the next.
+func (s *Scheduler) pauseOfBatches() time.Duration {
+	slices := max(s.pressure(Merges), s.pressure(Garbage), float64(s.PeerLag-toleratedPeerLag)/float64(peerLagPerPause))
+	return min(scale(s.last[Batches].took(), min(slices, maxPausePerSlice)), maxPause)
+}
+
+func scale(d time.Duration, factor float64) time.Duration { return time.Duration(float64(d) * factor) }

@@ -1,0 +1,111 @@
+package store
+
+import (
+	"context"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+)
+
+const (
+	// coldSampleInterval is the least time between two queries whose reads from disk are counted.
+	coldSampleInterval = 100 * time.Millisecond
+	// The data counts as cold for coldPeriod once samples have read minColdPages from disk, none of them more than
+	// coldPeriod after the last. A few pages are read even from a small database, when it has started.
+	coldPeriod, minColdPages = 10 * time.Second, 12
+	// A sample has waited for the disk, and not just copied pages from the kernel's cache, if it took longer than
+	// sampleOverhead and minDiskReadTime for each page.
+	sampleOverhead, minDiskReadTime = 200 * time.Microsecond, 100 * time.Microsecond
+)
+
+// selectPagesRead returns the server's time, and a counter of the pages that this backend has not found in Postgres's
+// buffers. It covers the tables in $1 and their primary keys. Postgres resets the counter only between transactions.
+const selectPagesRead = `select coalesce(sum(pg_stat_get_xact_blocks_fetched(relation) - pg_stat_get_xact_blocks_hit(relation)), 0)::bigint, clock_timestamp()
+	from pg_index, unnest(array[indrelid, indexrelid]) relation
+	where indisprimary and indrelid = any(array(select to_regclass(name)::oid from unnest($1::text[]) name))`
+
+// coldDetector finds out whether reads wait for the disk. If they do, many small queries at once are fastest. If they do
+// not, prefetches and further connections only cost processor time. Latency alone cannot tell a slow disk from a busy
+// machine, so a sample of the queries asks Postgres how many pages they have read.
+type coldDetector struct {
+	start                   time.Time
+	coldUntil, nextSampleAt atomic.Int64 // in nanoseconds since start
+	coldPages               atomic.Int64
+	cannotSample            atomic.Bool // true if the server refuses selectPagesRead; the data then counts as cold
+}
+
+func (d *coldDetector) isCold() bool {
+	return int64(time.Since(d.start)) < d.coldUntil.Load() && d.coldPages.Load() >= minColdPages || d.cannotSample.Load()
+}
+
+// takeSample reports whether the caller's query is the next sample.
+func (d *coldDetector) takeSample() bool {
+	now, due := time.Since(d.start), d.nextSampleAt.Load()
+	return int64(now) >= due && !d.cannotSample.Load() && d.nextSampleAt.CompareAndSwap(due, int64(now+coldSampleInterval))
+}
+
+// sampled returns the queries of b between two readings of the counter of the given tables.
+func (d *coldDetector) sampled(b *pgx.Batch, tables []string) *pgx.Batch {
+	var before, after int64
+	var begun, ended time.Time
+	all := &pgx.Batch{}
+	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error { return row.Scan(&before, &begun) })
+	all.QueuedQueries = append(all.QueuedQueries, b.QueuedQueries...)
+	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error {
+		err := row.Scan(&after, &ended)
+		if pages := after - before; err == nil && pages > 0 && ended.Sub(begun) > sampleOverhead+time.Duration(pages)*minDiskReadTime {
+			d.countColdPages(pages)
+		}
+		return err
+	})
+	return all
+}
+
+func (d *coldDetector) countColdPages(pages int64) {
+	now := time.Since(d.start)
+	if d.coldUntil.Swap(int64(now+coldPeriod)) < int64(now) {
+		d.coldPages.Store(0)
+	}
+	if d.coldPages.Add(pages) < minColdPages {
+		d.nextSampleAt.Store(0) // The next query settles the question sooner.
+	}
+}
+
+// checkPageCounters finds out whether the server permits selectPagesRead.
+func (w *Session) checkPageCounters(ctx context.Context) error {
+	_, err := w.conn.Exec(ctx, selectPagesRead, []string{"profile"})
+	if w.store.cold.cannotSample.Store(IsStatementError(err)); IsStatementError(err) {
+		return nil
+	}
+	return wrapUnavailable("read the page counters", err)
+}
+
+// sendReads runs the queries of b on a connection of the pool, as a sample for the coldDetector if isSample is true.
+func (s *Store) sendReads(ctx context.Context, b *pgx.Batch, isSample bool) error {
+	if isSample {
+		tables := []string{"life", "idempotency"}
+		for _, class := range s.classes.all() {
+			tables = append(tables, class.layout().table)
+		}
+		for _, ix := range s.Indexes() {
+			tables = append(tables, indexTable(ix.ID))
+		}
+		b = s.cold.sampled(b, tables)
+	}
+	return s.pool.SendBatch(ctx, b).Close()
+}
+
+// readDurable runs the queries of b, and waits until the data that they saw is durable. They may run twice.
+func (s *Store) readDurable(ctx context.Context, b *pgx.Batch, isSample bool) error {
+	return s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+		attempt := &pgx.Batch{}
+		for _, q := range b.QueuedQueries { // pgx binds a query to the connection that has sent it.
+			attempt.Queue(q.SQL, q.Arguments...).Fn = q.Fn
+		}
+		attempt.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &commits) })
+		err = s.sendReads(ctx, attempt, isSample)
+		return session, commits, err
+	})
+}

@@ -1,0 +1,174 @@
+package store
+
+import (
+	"context"
+	"hash/maphash"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+const (
+	// maxAccessesPerQuery bounds the time for which a prefetch occupies a connection. Postgres reads one page at a time.
+	maxAccessesPerQuery = 16
+	// maxQueuedAccesses is the length of a prefetchQueue from which further accesses are dropped.
+	maxQueuedAccesses = 50_000
+	// prefetchTimeout is how long a caller waits for its prefetch.
+	prefetchTimeout = 3 * time.Second
+	// recentAccessPeriod is how long the pages of an access are assumed to stay in memory.
+	recentAccessPeriod = 5 * time.Second
+)
+
+// Prefetch loads the rows that a transaction will read into the cache, and makes Postgres read the pages that it will
+// write. It uses many connections at once. It reports no failure, because the writer reads what it misses.
+//
+// While all data is in memory, Prefetch only takes a sample now and then, and otherwise does not call accesses.
+func (s *Store) Prefetch(ctx context.Context, isBulk bool, accesses func() []state.Access) {
+	q := &s.bulkPrefetches
+	if !isBulk {
+		q = &s.requestPrefetches
+		s.requests.note()
+	}
+	isCold := s.cold.isCold()
+	if !isCold && !s.cold.takeSample() || !s.cache.ReadersEnabled() {
+		return
+	}
+	all := slices.DeleteFunc(accesses(), func(a state.Access) bool { return s.recentAccesses.add(&a, time.Since(s.cold.start)) })
+	if !isCold {
+		n := min(len(all), maxAccessesPerQuery)
+		if q.wait(ctx, all[:n], true); !s.cold.isCold() {
+			return
+		}
+		all = all[n:]
+	}
+	q.wait(ctx, all, false)
+}
+
+// recentAccesses holds hashes of the latest accesses, which need no second prefetch. That a row is in the cache does
+// not suffice: Postgres may have evicted the page that the commit writes.
+type recentAccesses struct {
+	seed   maphash.Seed
+	hashes [4096]atomic.Uint64
+}
+
+// add records a, and reports whether an equal access is recorded already.
+func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool) {
+	key := a.IdempotencyKey
+	if len(key) >= 36 && key[13] == '-' && key[14] == '7' { // The UUIDv7 of one minute share a few pages.
+		key = key[:8]
+	}
+	hash := maphash.Comparable(r.seed, struct {
+		region.Ref
+		whole, lifecycle bool
+		idempotencyKey   string
+		period           time.Duration
+	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, key, now / recentAccessPeriod})
+	for _, m := range a.Members {
+		hash += maphash.String(r.seed, m.Name)
+	}
+	return r.hashes[hash%uint64(len(r.hashes))].Swap(hash) == hash
+}
+
+// prefetchQueue spreads accesses over up to half of the pool, in the order of their arrival. The accesses of callers
+// that arrive while all workers are busy share queries.
+type prefetchQueue struct {
+	store *Store
+	slots semaphore // one is held during each query
+
+	mu      sync.Mutex
+	waiting []queuedAccess
+	workers int
+}
+
+type queuedAccess struct {
+	*state.Access
+	call *prefetchCall
+}
+
+type prefetchCall struct {
+	isSample  bool
+	remaining atomic.Int64
+	abandoned atomic.Bool
+	done      chan struct{}
+}
+
+// wait queues accesses, and waits until they are prefetched. It drops them if the queue is full or too slow.
+func (q *prefetchQueue) wait(ctx context.Context, accesses []state.Access, isSample bool) {
+	if len(accesses) == 0 {
+		return
+	}
+	call := &prefetchCall{isSample: isSample, done: make(chan struct{})}
+	if call.remaining.Store(int64(len(accesses))); q.push(accesses, call) {
+		select {
+		case <-call.done:
+			return
+		case <-ctx.Done():
+		case <-time.After(prefetchTimeout):
+		}
+	}
+	call.abandoned.Store(true)
+	q.store.metrics.droppedPrefetches.Add(float64(call.remaining.Load()))
+}
+
+func (q *prefetchQueue) push(accesses []state.Access, call *prefetchCall) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.waiting) >= maxQueuedAccesses {
+		return false
+	}
+	for i := range accesses {
+		if q.waiting = append(q.waiting, queuedAccess{&accesses[i], call}); q.workers < cap(q.slots) && (i == 0 || !call.isSample) {
+			q.workers++
+			go q.work()
+		}
+	}
+	return true
+}
+
+// take returns one worker's share of the waiting accesses. If there are none, the worker must end.
+func (q *prefetchQueue) take() []queuedAccess {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	n := min((len(q.waiting)+q.workers-1)/q.workers, maxAccessesPerQuery)
+	some := q.waiting[:n:n]
+	if q.waiting = q.waiting[n:]; n == 0 {
+		q.workers, q.waiting = q.workers-1, nil
+	}
+	return some
+}
+
+func (q *prefetchQueue) work() {
+	for some := q.take(); len(some) > 0; some = q.take() {
+		if some = slices.DeleteFunc(some, func(a queuedAccess) bool { return a.call.abandoned.Load() }); len(some) == 0 {
+			continue
+		}
+		if err := q.query(some); err != nil {
+			q.store.metrics.droppedPrefetches.Add(float64(len(some)))
+		} else {
+			q.store.metrics.prefetches.Add(float64(len(some)))
+		}
+		for _, a := range some {
+			if a.call.remaining.Add(-1) == 0 {
+				close(a.call.done)
+			}
+		}
+	}
+}
+
+func (q *prefetchQueue) query(some []queuedAccess) error {
+	ctx, cancel := context.WithTimeout(q.store.lifetime, readTimeout)
+	defer cancel()
+	if err := q.slots.acquire(ctx); err != nil {
+		return err
+	}
+	defer q.slots.release()
+	accesses := make([]*state.Access, len(some))
+	for i := range some {
+		accesses[i] = some[i].Access
+	}
+	return q.store.prefetch(ctx, accesses, some[0].call.isSample || q.store.cold.takeSample())
+}

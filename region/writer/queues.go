@@ -1,0 +1,173 @@
+package writer
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
+)
+
+const (
+	// A request is late if it reaches the writer after more than targetQueueTime and lateAfterCommits. Time alone is not
+	// enough, because one slow commit is not an overload.
+	targetQueueTime, lateAfterCommits = time.Second, 4
+	// maxQueueTime is the wait after which a late request is refused in favour of those behind it. Otherwise every request
+	// would begin just before its caller times out, and end with an unknown outcome.
+	maxQueueTime = 3 * time.Second
+	// minAdmitted is the number of requests that are admitted even under overload, so that commits stay large.
+	minAdmitted = 256
+	// maxAdmittedBatches limits the large batches that have not ended.
+	maxAdmittedBatches = 512
+)
+
+var errQueueFull = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
+
+// queues holds the waiting requests of each kind, and limits their number. It is safe for concurrent use.
+type queues struct {
+	maxAdmitted int
+	wake        chan struct{} // tells the writer that the scheduler may decide differently
+
+	mu       sync.Mutex
+	open     bool
+	waiting  [schedule.NumKinds][]*request
+	admitted [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
+	limit    int                    // the current limit of admitted[schedule.Requests]
+	expected int                    // the length of waiting[schedule.Requests] at which the writer is woken
+	commits  [schedule.NumKinds]uint64
+}
+
+// admit counts r until release is called, or returns why it is refused.
+func (q *queues) admit(r *request) error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if n := q.admitted[r.kind]; r.kind == schedule.Requests && n >= q.limit || r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.hasBegun() {
+		return errQueueFull
+	}
+	q.admitted[r.kind]++
+	r.admittedAt, r.commitsAtAdmission = time.Now(), q.commits[r.kind]
+	return nil
+}
+
+func (q *queues) release(r *request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.admitted[r.kind]--
+}
+
+// push queues r, or fails it if the queues are closed.
+func (q *queues) push(r *request) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if !q.open {
+		r.failRemaining(region.ErrUnavailable)
+		return
+	}
+	q.waiting[r.kind] = append(q.waiting[r.kind], r)
+	if n := len(q.waiting[r.kind]); n == 1 || r.kind == schedule.Requests && n == q.expected {
+		q.wakeWriter()
+	}
+}
+
+func (q *queues) wakeWriter() {
+	select {
+	case q.wake <- struct{}{}:
+	default:
+	}
+}
+
+// first returns the oldest request of a kind, or nil.
+func (q *queues) first(kind schedule.Kind) *request {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if len(q.waiting[kind]) == 0 {
+		return nil
+	}
+	return q.waiting[kind][0]
+}
+
+// pop removes the oldest request of a kind.
+func (q *queues) pop(kind schedule.Kind) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.waiting[kind][0] = nil; len(q.waiting[kind]) == 1 {
+		q.waiting[kind] = q.waiting[kind][:0] // The next request reuses the memory.
+	} else {
+		q.waiting[kind] = q.waiting[kind][1:]
+	}
+}
+
+// adaptLimit lowers the limit of admitted requests if r is late, so that the wait falls to half of targetQueueTime.
+// Otherwise it raises the limit. It reports whether r must be refused.
+func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	waited := now.Sub(r.admittedAt)
+	if waited < targetQueueTime/2 {
+		q.limit = min(q.limit+1, q.maxAdmitted)
+	}
+	if waited <= targetQueueTime || q.commits[r.kind]-r.commitsAtAdmission <= lateAfterCommits {
+		return false
+	}
+	q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
+	return waited > maxQueueTime && len(q.waiting[r.kind]) > 1
+}
+
+// countCommit records a commit that served the given number of requests. It must be called before they get their
+// results. It returns the length that the queue will have if all of them come again.
+func (q *queues) countCommit(kind schedule.Kind, served int) (expected int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.commits[kind]++; kind == schedule.Requests {
+		q.expected = len(q.waiting[kind]) + served
+	}
+	return q.expected
+}
+
+func (q *queues) commitCount(kind schedule.Kind) uint64 {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.commits[kind]
+}
+
+func (q *queues) lengths() (n [schedule.NumKinds]int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for kind := range n {
+		n[kind] = len(q.waiting[kind])
+	}
+	return n
+}
+
+// waitingWrites returns the number of queued writes of a kind. Only the writer's goroutine may call it.
+func (q *queues) waitingWrites(kind schedule.Kind) (n int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, r := range q.waiting[kind] {
+		n += len(r.writes) - r.numWritesStarted
+	}
+	return n
+}
+
+func (q *queues) setOpen(open bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.open = open
+}
+
+// refuseWrites fails all queued writes. It also fails the queued tasks if the queues are closed.
+func (q *queues) refuseWrites() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for kind := range q.waiting {
+		q.waiting[kind] = slices.DeleteFunc(q.waiting[kind], func(r *request) bool {
+			refused := r.task == nil || !q.open
+			if refused {
+				r.failRemaining(region.ErrUnavailable)
+			}
+			return refused
+		})
+	}
+}
