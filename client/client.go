@@ -3,10 +3,9 @@ package client
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
-	mathrand "math/rand/v2"
+	"math/rand/v2"
 	"net/http"
 	"time"
 
@@ -77,7 +76,7 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 	case r.IsRead(), t.isErasure(): // no idempotency key: a stored key would delay the erasure until the key expires
 	case r.IdempotencyKey == "" && t.repeatable:
 	case r.IdempotencyKey == "":
-		t.request.IdempotencyKey = rand.Text()
+		t.request.IdempotencyKey = request.NewIdempotencyKey()
 	default:
 		name := r.IdempotencyKey + "\n" + r.Region // a batch that is split across regions has one cache entry per region
 		t.idempotentWrite = c.idempotentWrites.acquire(name)
@@ -100,7 +99,7 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 		if p := (*Problem)(nil); errors.As(t.lastErr, &p) {
 			pause = maxBackoff
 		}
-		wait := pause/2 + mathrand.N(pause/2)
+		wait := pause/2 + rand.N(pause/2)
 		if t.retryAfter > maxBackoff {
 			wait += t.retryAfter
 		}

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"slices"
 	"time"
@@ -66,7 +65,7 @@ func (s *stockWorkload) send(ctx context.Context, e *stockRequest) (result stock
 	}
 	r, loses := e.httpRequest(), s.plan.regionsLosingDisks()[e.region]
 	if !loses && s.plan.load.erasures.personCount == 0 {
-		r.IdempotencyKey = fmt.Sprintf("stock-%x", rand.Uint64())
+		r.IdempotencyKey = request.NewIdempotencyKey()
 	}
 	result = s.sendOnce(e.region, r)
 	for until := time.Now().Add(retryPeriod); result.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {

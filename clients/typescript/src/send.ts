@@ -23,13 +23,20 @@ export function send(context: Context, request: Request, options: CallOptions = 
   return reply;
 }
 
+/** Returns a UUIDv7. Keys that begin with the time are neighbours in a region's index, which saves disk reads. */
+function newIdempotencyKey(): string {
+  const millis = Date.now().toString(16).padStart(12, "0");
+  // After the digit of the version, a UUIDv4 has the same variant and random bits.
+  return `${millis.slice(0, 8)}-${millis.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
 /** Sends a write with its options and an idempotency key. */
 export function sendWrite(context: Context, request: Request, options: WriteOptions = {}): Promise<Reply> {
   const { idempotencyKey, ack = context.world.defaults.ack } = options;
   const { expires, if_match, if_none_match } = recordMembers(options);
   const headers = {
     // Node sends headers as Latin-1. These bytes are the key's UTF-8, as other clients send it.
-    "idempotency-key": idempotencyKey ? Buffer.from(idempotencyKey).toString("latin1") : randomUUID(),
+    "idempotency-key": idempotencyKey ? Buffer.from(idempotencyKey).toString("latin1") : newIdempotencyKey(),
     "x-ack": ack,
     "x-expires": expires,
     "if-match": if_match,

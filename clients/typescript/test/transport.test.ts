@@ -28,6 +28,24 @@ test("a burst of calls shares 256 connections", async (t) => {
   assert.ok(sockets.size <= 256, `${sockets.size} connections`);
 });
 
+test("idempotency keys are unique and begin with the time", async (t) => {
+  const keys = new Set<string>();
+  const client = new Client(
+    await stub(t, ({ headers }, response) => {
+      keys.add(String(headers["idempotency-key"]));
+      response.end('{"value":1}');
+    }),
+  );
+  const begun = Date.now();
+  await Promise.all(Array.from({ length: 50 }, () => client.session().add("k")));
+  assert.equal(keys.size, 50);
+  for (const key of keys) {
+    assert.match(key, /^[\da-f]{8}-[\da-f]{4}-7[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+    const millis = parseInt(key.replace("-", "").slice(0, 12), 16);
+    assert.ok(begun <= millis && millis <= Date.now(), key);
+  }
+});
+
 test("an older server gets no write", async (t) => {
   const client = new Client(await stub(t, () => assert.fail("The write was sent."), 7));
   await assert.rejects(client.session().add("k"), OlderBuildError);

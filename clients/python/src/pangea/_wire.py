@@ -2,6 +2,7 @@
 
 import json
 import math
+import time
 import uuid
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -160,6 +161,13 @@ def is_conditional(members: Json) -> bool:
     return "if_none_match" in members or members.get("if_match", "*") != "*"
 
 
+def new_idempotency_key() -> str:
+    """Returns a UUIDv7. Keys that begin with the time are neighbours in a region's index, which saves disk reads."""
+    millis = f"{time.time_ns() // 1_000_000:012x}"
+    # After the digit of the version, a UUIDv4 has the same variant and random bits.
+    return f"{millis[:8]}-{millis[8:]}-7{str(uuid.uuid4())[15:]}"
+
+
 def write_request(method: str, path: str, body: bytes, options: WriteOptions, ack: Ack) -> Request:
     check_options(options, WriteOptions)
     members = line_members(options)
@@ -168,7 +176,7 @@ def write_request(method: str, path: str, body: bytes, options: WriteOptions, ac
     chosen = str(options.get("idempotency_key") or "")
     if not chosen.isprintable() or chosen != chosen.strip():
         raise ValueError("An idempotency key cannot have control characters, or spaces at its ends.")
-    headers["Idempotency-Key"] = chosen or uuid.uuid4().hex
+    headers["Idempotency-Key"] = chosen or new_idempotency_key()
     headers["X-Ack"] = check_header("ack", options.get("ack") or ack)
     return Request(method, path, body, headers, write=True, conditional=is_conditional(members), chosen_key=chosen)
 
