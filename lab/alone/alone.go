@@ -19,7 +19,8 @@ other regions take their share of the writes, and their logs are recorded. In th
 they and their databases are stopped, and these logs are played to the region through the
 links. Meanwhile its own clients send their share of the writes, and as many reads.
 As root on Linux, the region, its database, its router and its clients have priority over
-players and links, which stand for other machines.
+players and links, which stand for other machines. As the floor, each round also times
+upserts into a plain table of the same database, at the rate of the region's own writes.
 
 It exits with 1 if, in the median of the rounds, the p99 of reads reaches 10 ms or that of
 writes 15 ms; if an operation fails; or if the players or the region fall behind.
@@ -38,7 +39,7 @@ func Experiment() experiment.Experiment {
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each is measured", Validator: experiment.AtLeast(1)},
 		},
 		ShortRunFlags:     map[string]string{"rates": "600", "step": "3s", "rounds": "1"},
-		EstimatedDuration: 10 * time.Minute, EstimatedShortDuration: time.Minute,
+		EstimatedDuration: 12 * time.Minute, EstimatedShortDuration: time.Minute,
 		Run: run,
 	}
 }
@@ -58,11 +59,8 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 		return withFakePeers(ctx, w, func(ctx context.Context, fakePeers []*fakePeer) error {
-			for _, s := range steps {
-				if err := s.measure(ctx, w, fakePeers); err != nil {
-					return err
-				}
-				l.Logf("%s", s)
+			if err := measureSteps(ctx, w, steps, fakePeers); err != nil {
+				return err
 			}
 			trouble = diagnoseFakePeers(ctx, w)
 			return nil
@@ -72,6 +70,23 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	return l.SaveRecord(buildRecord(l.BaseTopology(), steps[1:], trouble))
+}
+
+// measureSteps measures each step. Plain upserts are timed once for each round and rate, between its two routes.
+func measureSteps(ctx context.Context, w *experiment.World, steps []*loadStep, fakePeers []*fakePeer) error {
+	for i, s := range steps {
+		if err := s.measure(ctx, w, fakePeers); err != nil {
+			return err
+		}
+		if !s.ViaRouter {
+			if err := s.measureUpserts(ctx, w); err != nil {
+				return fmt.Errorf("time plain upserts: %w", err)
+			}
+			steps[i+1].UpsertMillis = s.UpsertMillis
+		}
+		w.Logf("%s", s)
+	}
+	return nil
 }
 
 func validateTopology(world *topology.Topology) error {

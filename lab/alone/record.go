@@ -26,13 +26,16 @@ func (s *loadStep) String() string {
 	if s.Round == 0 {
 		return "warmed up"
 	}
-	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms", s.Round, s.WritesPerSecond, s.routeName(), s.readP99(), s.writeP99())
+	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms, of plain upserts %.1f ms",
+		s.Round, s.WritesPerSecond, s.routeName(), s.readP99(), s.writeP99(), s.upsertP99())
 }
 
 func (s *loadStep) readP50() float64  { return 1000 * s.LoadReport.Reads.P50.Seconds() }
 func (s *loadStep) readP99() float64  { return 1000 * s.LoadReport.Reads.P99.Seconds() }
 func (s *loadStep) writeP50() float64 { return 1000 * s.LoadReport.Writes.P50.Seconds() }
 func (s *loadStep) writeP99() float64 { return 1000 * s.LoadReport.Writes.P99.Seconds() }
+
+func (s *loadStep) upsertP99() float64 { return s.UpsertMillis.P99 }
 
 // buildRecord returns the experiment's results. fakePeerProblem is empty if the region saw the fake peers as healthy.
 func buildRecord(world *topology.Topology, steps []*loadStep, fakePeerProblem string) *report.Record {
@@ -43,6 +46,7 @@ func buildRecord(world *topology.Topology, steps []*loadStep, fakePeerProblem st
 			"Each of the %d regions takes an equal share of the world's writes, of all classes but handles, texts and stock; the clients of %[1]s send "+
 			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. The database begins empty, with recycled "+
 			"WAL segments; logs are not trimmed before retention.log_age. Clients, players and links share the machine. "+
+			"Plain upserts are the floor: they go to a table of the same database, at the rate of the region's own writes, while the region is idle. "+
 			"The region and its clients had scheduling priority: %[4]s.",
 			name, len(world.Regions), steps[0].Duration, report.YesNo(!slices.ContainsFunc(steps, func(s *loadStep) bool { return !s.HadRaisedPriority }))),
 		Tables:  []report.Table{latencyTable(cases), throughputTable(cases), cpuTable(name, cases)},
@@ -122,7 +126,8 @@ func mediansTable(caption string, cases [][]*loadStep, columns ...tableColumn) r
 func latencyTable(cases [][]*loadStep) report.Table {
 	return mediansTable("Latency in ms: the median of the rounds (and their spread).", cases,
 		tableColumn{"read p50", "%.1f", (*loadStep).readP50, false}, tableColumn{"read p99", "%.1f", (*loadStep).readP99, true},
-		tableColumn{"write p50", "%.1f", (*loadStep).writeP50, false}, tableColumn{"write p99", "%.1f", (*loadStep).writeP99, true})
+		tableColumn{"write p50", "%.1f", (*loadStep).writeP50, false}, tableColumn{"write p99", "%.1f", (*loadStep).writeP99, true},
+		tableColumn{"plain upsert p99", "%.1f", (*loadStep).upsertP99, true})
 }
 
 func throughputTable(cases [][]*loadStep) report.Table {

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/meter"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 // loadStep is one period of load at a fixed rate, with its measurements.
@@ -29,6 +30,7 @@ type loadStep struct {
 	Elapsed           time.Duration            `json:"took_ns"` // wall time over which CPU was measured
 	Playback          playbackStats            `json:"played"`
 	Metrics           regionMetrics            `json:"seen"`
+	UpsertMillis      trend.Summary            `json:"upsert_ms"` // latency of plain upserts at the same rate in the same round
 
 	seed             uint64
 	recordedPeerLogs map[string]recordedLog // log to replay for each peer
