@@ -22,6 +22,7 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
@@ -53,10 +54,8 @@ func startWorld(t *testing.T, commit string, portOffset int, regions ...string) 
 	check(t, err)
 	check(t, os.Chmod(root, 0o755))
 	t.Cleanup(func() { _ = os.RemoveAll(root) })
-	source, program := t.TempDir(), filepath.Join(root, "pangea")
-	run(t, "git", "-C", "../..", "archive", "-o", source+"/source.tar", commit)
-	run(t, "tar", "xf", source+"/source.tar", "-C", source)
-	run(t, "go", "build", "-C", source, "-trimpath", "-o", program, "./cmd/pangea")
+	program := filepath.Join(root, "pangea")
+	stacktest.BuildCommit(t, commit, program)
 	check(t, os.WriteFile(filepath.Join(root, "topology.yaml"), topology.StarterFile(portOffset, regions...), 0o644))
 	t.Cleanup(func() { run(t, program, "--root", root, "clean") })
 	run(t, program, "--root", root, "up")
@@ -145,7 +144,9 @@ func TestSpeed_Throughput(t *testing.T) {
 	head, baseline := startPair(t, "210faf3")
 	for _, l := range []load.Load{{Connections: 1}, {Connections: 4}, {Connections: 16}, {Connections: 64}, {Connections: 4, RowsPerRequest: 100}} {
 		what := fmt.Sprintf("writes/s of %d clients per region, %d in a request", l.Connections, cmp.Or(l.RowsPerRequest, 1))
-		alternate(t, what, 7, head, baseline, func(w *world) float64 { return w.writesPerSecond(l) })
+		t.Run(fmt.Sprintf("clients=%d,rows=%d", l.Connections, cmp.Or(l.RowsPerRequest, 1)), func(t *testing.T) {
+			alternate(t, what, 7, head, baseline, func(w *world) float64 { return w.writesPerSecond(l) })
+		})
 	}
 }
 

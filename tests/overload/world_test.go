@@ -5,11 +5,9 @@ package overload
 import (
 	"context"
 	"crypto/tls"
-	"fmt"
 	"os"
 	"os/signal"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 
@@ -20,9 +18,6 @@ import (
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
 )
-
-// The memory of regions and routers in compose/base.yaml: GOMEMLIMIT, and the MiB at which the process is killed.
-const softLimit, hardLimit = "1700MiB", 2048
 
 // world is a running stack of us and eu.
 type world struct {
@@ -42,7 +37,7 @@ func start(t *testing.T, secure bool) *world {
 	w.Stack, err = stack.Open(w.root)
 	must(t, err)
 	w.endWithTheTest(t)
-	t.Setenv("GOMEMLIMIT", softLimit)
+	t.Setenv("GOMEMLIMIT", stacktest.SoftMemoryLimit)
 	_, err = w.Up(t.Context(), func(string, string) {})
 	must(t, err)
 	if secure {
@@ -84,22 +79,14 @@ func (w *world) session(t *testing.T, address string) *client.Session {
 	return s
 }
 
-// checkMemory compares the highest resident size of each process, as Linux has noted it, with the limit of its container.
+// checkMemory checks that each region and router stayed within the limit of its container.
 func (w *world) checkMemory(t *testing.T) {
 	for _, program := range []string{"region", "router"} {
 		for _, name := range w.Topology().RegionNames() {
 			part := program + "-" + name
 			pid, _, err := process.Find(filepath.Join(w.root, ".pangea", "run", part+".pid"))
 			must(t, err)
-			status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-			must(t, err)
-			_, line, _ := strings.Cut(string(status), "VmHWM:")
-			peak := 0
-			_, err = fmt.Sscan(line, &peak)
-			must(t, err)
-			if t.Logf("%s took %d MiB at most, of %d", part, peak>>10, hardLimit); peak>>10 > hardLimit {
-				t.Error("that is too much")
-			}
+			stacktest.CheckPeakMemory(t, part, pid)
 		}
 	}
 }

@@ -62,3 +62,13 @@ func RemovePrograms() {
 		os.RemoveAll(dir)
 	}
 }
+
+// BuildCommit builds pangea as of a commit in the repository's history, and writes it to the absolute path program.
+func BuildCommit(t testing.TB, commit, program string) {
+	t.Helper()
+	const script = `cd "$(git rev-parse --show-toplevel)" && git archive -o "$2/source.tar" "$1" &&
+		cd "$2" && tar xf source.tar && go build -trimpath -o "$3" ./cmd/pangea`
+	if out, err := exec.Command("sh", "-c", script, "sh", commit, t.TempDir(), program).CombinedOutput(); err != nil {
+		t.Fatalf("build commit %s, which needs the whole Git history: %v: %s", commit, err, out)
+	}
+}
