@@ -28,6 +28,7 @@ type Response struct {
 	Status          int
 	ServedBy        string // region named in the X-Served-By header
 	RetriedByRouter bool   // whether a router retried the request; the earlier attempt may have taken effect
+	HasRetryAfter   bool   // whether the response has a Retry-After header
 }
 
 // Client sends requests to one host, using one connection per request in flight. TLS handshakes are rate-limited. It is

@@ -62,7 +62,10 @@ func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline 
 	if by := c.response.Header.Peek("X-Served-By"); string(by) != c.lastServedBy {
 		c.lastServedBy = string(by)
 	}
-	return Response{Status: c.response.StatusCode(), ServedBy: c.lastServedBy, RetriedByRouter: c.response.Header.Peek("X-Repeated") != nil}, !c.response.ConnectionClose(), nil
+	return Response{
+		Status: c.response.StatusCode(), ServedBy: c.lastServedBy,
+		RetriedByRouter: c.response.Header.Peek("X-Repeated") != nil, HasRetryAfter: c.response.Header.Peek("Retry-After") != nil,
+	}, !c.response.ConnectionClose(), nil
 }
 
 func appendRequest(b []byte, host, authorization string, req Request) []byte {

@@ -1,0 +1,132 @@
+//go:build production
+
+package production
+
+import (
+	"crypto/md5"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/tests/kit/stacktest"
+)
+
+const coldClients = 32
+
+// coldWorld is a world whose profiles exceed the memory of us. The peers keep their buffers, so that they limit nothing.
+type coldWorld struct {
+	*world
+	records int
+}
+
+// coldKey scatters the keys, so that the order of an index differs from that of its table.
+func coldKey(i int) string { return fmt.Sprintf("account:%x", md5.Sum([]byte(strconv.Itoa(i)))) }
+
+// newProfile returns a value of about 250 bytes.
+func newProfile() string { return fmt.Sprintf(`{"bio":"%0240d"}`, rand.Int()) }
+
+func profileLine(key string) string {
+	return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":%s}`, key, newProfile())
+}
+
+// startCold loads the profiles and runs the statements in us while memory is ample, and then restarts us with little.
+func startCold(t *testing.T, program string, statements ...string) coldWorld {
+	w := coldWorld{start(t, program), setting(t, "PANGEA_COLD_RECORDS", 150_000)}
+	for first := 0; first < w.records; first += largeBatchLines {
+		batch := batchOf(min(largeBatchLines, w.records-first), func(i int) string { return profileLine(coldKey(first + i)) })
+		must(t, sendUnchanged(w.regions["us"], batch))
+	}
+	w.awaitReplication(t)
+	w.database(t, "us", append(statements, "alter system set shared_buffers = '16MB'", "alter system set max_connections = 200")...)
+	for name := range w.regions {
+		w.database(t, name, "vacuum analyze") // Otherwise autovacuum would run during a measurement.
+	}
+	w.env = append(w.env, "PANGEA_CACHE_SIZE=16MiB")
+	w.database(t, "us", "checkpoint")
+	w.regions["us"].Close()
+	must(t, errors.Join(w.Kill("region-us"), w.Kill("postgres-us")))
+	must(t, w.run("up"))
+	closedLoop(w.ctx, coldClients, w.turn, w.write).allServed(t) // Work that follows a start must not be measured.
+	w.awaitReplication(t)
+	return w
+}
+
+func (w coldWorld) randomKey() string { return coldKey(rand.IntN(w.records)) }
+
+func (w coldWorld) randomWrite() request.Request {
+	return request.PutProfile(w.randomKey(), []byte(newProfile()))
+}
+
+func (w coldWorld) write() error { return send(w.regions["us"], w.randomWrite()) }
+
+func (w coldWorld) read() error { return send(w.regions["us"], request.Read("profile", w.randomKey())) }
+
+// plainQuery prepares a query for one value, and returns a function that runs it with a random key.
+func (w coldWorld) plainQuery(t *testing.T, query string) func() error {
+	db := w.database(t, "us")
+	db.SetMaxIdleConns(coldClients)
+	statement, err := db.Prepare(query)
+	must(t, err)
+	return func() error { return statement.QueryRow(w.randomKey()).Scan(new(string)) }
+}
+
+func TestColdData(t *testing.T) {
+	w := startCold(t, buildWorkingTree(t),
+		"create table plain as select key, repeat('0', 250) as value from profile", "alter table plain add primary key (key)")
+	againstPlainTable := func(name string, ours func() error, query string) {
+		t.Run(name, func(t *testing.T) {
+			compare(t, 0.35, ours, w.plainQuery(t, query), func(call func() error) (float64, string) {
+				closedLoop(w.ctx, coldClients, w.turn/4, call) // The other side's turn has evicted this side's index.
+				found := closedLoop(w.ctx, coldClients, w.turn, call).allServed(t)
+				w.awaitReplication(t)
+				return found.perSecond(), found.String()
+			})
+		})
+	}
+	againstPlainTable("writes", w.write, "update plain set value = lpad(random()::text, 250) where key = $1 returning value")
+	againstPlainTable("reads", w.read, "select value from plain where key = $1")
+}
+
+// The backlog consists of single writes to random records, which clients of eu have sent.
+func TestCatchUp(t *testing.T) {
+	compare(t, 3, startCold(t, buildWorkingTree(t)), startCold(t, buildBaseline(t)), func(w coldWorld) (float64, string) {
+		catchUp := w.pauseLinks(t)
+		backlog := openLoop(w.ctx, 2500, w.turn/2, func() error { return send(w.regions["eu"], w.randomWrite()) }).allServed(t).Served.Count
+		seconds := catchUp().Seconds()
+		perSecond := float64(backlog) / seconds
+		return perSecond, fmt.Sprintf("%d writes in %4.1f s, %5.0f/s", backlog, seconds, perSecond)
+	})
+}
+
+// Cold data keeps the capacity so low that a generator on the same machine can offer twice as much.
+func TestTwiceTheCapacity(t *testing.T) {
+	const clients, minShare, maxRefusalMillis = 256, 0.8, 1000
+	w := startCold(t, buildWorkingTree(t))
+	capacity := closedLoop(w.ctx, clients, 2*w.turn, w.write).allServed(t)
+	var sinceSent recorder // These latencies leave out the generator's own delay.
+	begun := time.Now()
+	sinceDue := openLoop(w.ctx, 2*capacity.perSecond(), 5*w.turn, func() error {
+		sent, err := time.Now(), w.write()
+		sinceSent.record(sent, err)
+		return err
+	})
+	overload := sinceSent.resultSince(begun)
+	share, refused := overload.perSecond()/capacity.perSecond(), overload.Refused
+	t.Logf("capacity %v", capacity)
+	t.Logf("served   %v, %.2f of the capacity", overload, share)
+	t.Logf("refused  %v, or %.1f ms from when they were due", result{Served: refused, Elapsed: overload.Elapsed}, sinceDue.Refused.P99)
+	if overload.Failure != "" {
+		t.Errorf("a write was neither served nor refused with Retry-After: %s", overload.Failure)
+	}
+	if share < minShare {
+		t.Errorf("the throughput is below %v of the capacity", minShare)
+	}
+	if refused.Count == 0 || refused.P99 >= maxRefusalMillis {
+		t.Errorf("%d writes were refused, want some, with a p99 below %d ms", refused.Count, maxRefusalMillis)
+	}
+	stacktest.CheckPeakMemory(t, "region-us", w.pid(t, "region-us"))
+}
