@@ -29,10 +29,10 @@ type Build struct {
 	TotalRows int       `json:"total_rows"` // 0 until the rows have been counted
 }
 
-// SourceRow is a stored row of an indexed class.
+// SourceRow is a stored row of an indexed class, or a whole prefs record.
 type SourceRow struct {
 	Key    string `json:"key"`
-	Member string `json:"member"` // the tag or field name, if the class has any
+	Member string `json:"member"` // the tag, if the record is a set
 	Bytes  int    `json:"-"`      // the size of the value
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/internal/bulk"
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -107,39 +106,4 @@ func (w *Session) queueIndexWrites(b *bulk.Batch, rows *state.Rows) index.Catalo
 func (w *Session) queueIndexCatalog(b *bulk.Batch, catalog index.Catalog) index.Catalog {
 	b.Queue(saveIndexCatalog, catalog, []uuid.UUID{w.id})
 	return catalog
-}
-
-// IndexSourceRows returns up to limit stored rows that d covers, starting after the given one. They include the rows of
-// deleted records. A tag or counter is listed once for each log that has written it.
-func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error) {
-	member, order, size := "''", "key", "0"
-	if column := memberColumnsOf(d.Class).nameExpr; column != "" {
-		member, order = column, "key, "+column
-	}
-	layout := s.classes.layoutOf(d.Class)
-	if d.Class == region.Profile || d.Class == region.Prefs {
-		size = "coalesce(octet_length(value), 0)"
-	}
-	comparison := ">"
-	if after.Key == "" {
-		comparison, after.Key = ">=", d.Prefix
-	}
-	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select * from (
-		select key, %[1]s, %[2]s from %[3]s where (key, %[1]s) %[4]s ($1, $2) order by %[5]s limit (select $3::bigint)) page where starts_with(key, $4)`,
-		member, size, layout.table, comparison, order), after.Key, after.Member, limit, d.Prefix)
-	var page []index.SourceRow
-	var row index.SourceRow
-	_, err := pgx.ForEachRow(rows, []any{&row.Key, &row.Member, &row.Bytes}, func() error { page = append(page, row); return nil })
-	return page, wrapUnavailable("list the rows for an index", err)
-}
-
-// LastIndexSourceKey returns the highest key of the rows that IndexSourceRows lists, or "" if there are none.
-func (s *Store) LastIndexSourceKey(ctx context.Context, d index.Definition) (key string, err error) {
-	from, below := region.Range{Prefix: d.Prefix}.Bounds()
-	query, args := "select coalesce(max(key), '') from "+s.classes.layoutOf(d.Class).table+" where key >= $1", []any{from}
-	if below != "" {
-		query, args = query+" and key < $2", append(args, below)
-	}
-	err = s.pool.QueryRow(ctx, query, args...).Scan(&key)
-	return key, wrapUnavailable("find the last key for an index", err)
 }

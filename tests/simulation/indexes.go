@@ -46,9 +46,13 @@ func (d *simStore) IndexSourceRows(_ context.Context, of index.Definition, after
 		return nil, err
 	}
 	for _, row := range t.rows.RowsOfClass(of.Class) {
+		if of.Class == region.Prefs {
+			row.MemberName = ""
+		}
 		beyond := cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.MemberName, after.Member)) > 0
 		if beyond && row.LifecycleRowName == "" && of.Covers(row.Key) && len(page) < limit {
-			page = append(page, index.SourceRow{Key: row.Key, Member: row.MemberName, Bytes: sourceRowBytes})
+			after = index.SourceRow{Key: row.Key, Member: row.MemberName, Bytes: sourceRowBytes}
+			page = append(page, after)
 		}
 	}
 	return page, nil

@@ -1,0 +1,66 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/index"
+)
+
+// selectPrefsSources lists up to $3 prefs records with the prefix $2 after the key $1, with one index lookup for each key.
+// The size estimates what the writer loads: the indexed fields $4, and the first fields, which it tries to cache.
+const selectPrefsSources = `with recursive page(found, n) as (
+		select (select min(key) from prefs where key > $1 and key >= $2), 1
+		union all
+		select (select min(key) from prefs where key > found), n + 1 from page where n < $3 and starts_with(found, $2)
+	) select found, '', (select sum(64 + coalesce(octet_length(value), 0)) from (
+		(select value from prefs where key = found order by field limit 256)
+		union all
+		select (select value from prefs where key = found and field = name) from unnest($4::text[]) name) loaded)
+	from page where starts_with(found, $2) order by n`
+
+// IndexSourceRows returns up to limit stored rows that d covers, starting after the given one. They include the rows of
+// deleted records. A prefs record is listed once, and a tag or counter once for each log that has written it.
+func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error) {
+	query, args := s.indexSourceQuery(d, after, limit)
+	rows, _ := s.pool.Query(ctx, query, args...)
+	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[index.SourceRow])
+	return page, wrapUnavailable("list the rows for an index", err)
+}
+
+func (s *Store) indexSourceQuery(d index.Definition, after index.SourceRow, limit int) (query string, args []any) {
+	member, order, size := "''", "key", "0"
+	switch d.Class {
+	case region.Prefs:
+		var names []string
+		for _, field := range d.Fields {
+			names = append(names, field.Name)
+		}
+		return selectPrefsSources, []any{after.Key, d.Prefix, limit, names}
+	case region.Tags:
+		member, order = "tag", "key, tag"
+	case region.Profile:
+		size = "coalesce(octet_length(value), 0)"
+	}
+	comparison := ">"
+	if after.Key == "" {
+		comparison, after.Key = ">=", d.Prefix
+	}
+	return fmt.Sprintf(`select * from (
+		select key, %[1]s, %[2]s from %[3]s where (key, %[1]s) %[4]s ($1, $2) order by %[5]s limit (select $3::bigint)) page where starts_with(key, $4)`,
+		member, size, s.classes.layoutOf(d.Class).table, comparison, order), []any{after.Key, after.Member, limit, d.Prefix}
+}
+
+// LastIndexSourceKey returns the highest key of the rows that IndexSourceRows lists, or "" if there are none.
+func (s *Store) LastIndexSourceKey(ctx context.Context, d index.Definition) (key string, err error) {
+	from, below := region.Range{Prefix: d.Prefix}.Bounds()
+	query, args := "select coalesce(max(key), '') from "+s.classes.layoutOf(d.Class).table+" where key >= $1", []any{from}
+	if below != "" {
+		query, args = query+" and key < $2", append(args, below)
+	}
+	err = s.pool.QueryRow(ctx, query, args...).Scan(&key)
+	return key, wrapUnavailable("find the last key for an index", err)
+}
