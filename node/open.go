@@ -61,6 +61,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instanceID, n.clock.now)
 	n.tracker.SetMembership(n.cfg.Topology.World())
+	n.tracker.TrackIndexes(func() map[string]bool { return n.store.Indexes().Completeness(n.indexDefinitions()) })
 	n.election = election.New(election.Config{
 		Region: n.cfg.Region, ProcessID: n.instanceID, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)

@@ -48,6 +48,9 @@ type Report struct {
 	// Pins lists the data residency rules (key prefix to region) that the sender enforces. Rules from its own
 	// topology.yaml may be omitted. Older builds send none.
 	Pins Pins `json:"pins,omitempty"`
+	// Indexes tells for each secondary index in the sender's topology.yaml, by name, whether it is complete. Older builds
+	// send none.
+	Indexes map[string]bool `json:"indexes,omitempty"`
 
 	Vote                  *Vote             `json:"vote,omitempty"`     // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
 	VoteWithheld          bool              `json:"withheld,omitempty"` // the sender is temporarily omitting its Paxos state; a nil Vote then does not mean that the state is lost

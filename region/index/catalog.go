@@ -82,6 +82,15 @@ func (c Catalog) Find(d Definition) Stored {
 	return Stored{Definition: d}
 }
 
+// Completeness tells for each wanted index, by name, whether its build has ended.
+func (c Catalog) Completeness(wanted []Definition) map[string]bool {
+	complete := make(map[string]bool, len(wanted))
+	for _, d := range wanted {
+		complete[d.Name] = c.Find(d).Build.Done
+	}
+	return complete
+}
+
 // Obsolete returns the indexes that are stale, or not among those wanted.
 func (c Catalog) Obsolete(wanted []Definition) Catalog {
 	return slices.DeleteFunc(slices.Clone(c), func(s Stored) bool { return !s.Stale && slices.ContainsFunc(wanted, s.Equal) })

@@ -4,10 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
 )
+
+// maxWaitForIndexBuilds is how long a region may put off a snapshot in order to serve an index. Its data grows stale
+// meanwhile, as in a partition.
+const maxWaitForIndexBuilds = 10 * time.Minute
 
 func (v View) snapshotPostponed() bool { return v.monotonicNow.Before(v.dataRecovery.GapSince) }
 
@@ -15,7 +20,12 @@ func (v View) snapshotPostponed() bool { return v.monotonicNow.Before(v.dataReco
 // must keep serving, so regions that need a snapshot take turns in name order.
 //
 // The exception is when all reachable peers are leaving. They wait for this region, so waiting for them would deadlock.
-func (v View) mayStopServingForSnapshot() bool {
+func (v View) mayStopServingForSnapshot(indexes map[string]bool) bool {
+	for name, complete := range indexes {
+		if complete && v.awaitsIndexBuild(name) {
+			return false
+		}
+	}
 	reachable := v.peersWhere(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.lastReport.Leaving })
 	for _, p := range reachable {
@@ -28,6 +38,20 @@ func (v View) mayStopServingForSnapshot() bool {
 		serves = true
 	}
 	return serves && (v.snapshotPostponed() || v.monotonicNow.Sub(v.dataRecovery.GapSince) >= ReportTimeout)
+}
+
+// awaitsIndexBuild reports whether the region should keep its copy of an index, which a snapshot would discard, because
+// no peer serves the index yet and one is going to. A peer that does not report the index counts as neither.
+func (v View) awaitsIndexBuild(name string) bool {
+	expected := false
+	for _, p := range v.peersWhere(v.reachable) {
+		complete, declared := p.lastReport.Indexes[name]
+		if complete && p.lastReport.Ready {
+			return false
+		}
+		expected = expected || declared && !p.lastReport.Leaving
+	}
+	return expected && v.monotonicNow.Sub(v.dataRecovery.GapSince) < maxWaitForIndexBuilds
 }
 
 // findLogGap looks for an entry that is missing here and that no reachable peer still has in its log.

@@ -12,10 +12,18 @@ func (t *Tracker) WhySnapshotNeeded() (why string, donors []string) {
 	defer t.mu.Unlock()
 	v := t.lockedView()
 	why = t.snapshotReason(v)
-	if why == "" || !t.stoppedStoringEntriesAt.IsZero() || t.dataRecovery.ServesWhileNeedingSnapshot(v.databaseEmpty()) && !v.mayStopServingForSnapshot() {
+	if why == "" || !t.stoppedStoringEntriesAt.IsZero() || t.dataRecovery.ServesWhileNeedingSnapshot(v.databaseEmpty()) && !v.mayStopServingForSnapshot(t.indexes()) {
 		return why, nil
 	}
 	return why, v.snapshotDonors()
+}
+
+// TrackIndexes sets the function that tells for each index of this region whether it is complete. The tracker is locked
+// while it calls the function.
+func (t *Tracker) TrackIndexes(indexes func() map[string]bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.indexes = indexes
 }
 
 // MayNeedSnapshot reports whether the database is empty and may have to be bootstrapped from a peer's snapshot. While

@@ -17,9 +17,10 @@ type Tracker struct {
 	trackerState
 	firstRetained         crdt.Vector // the first entry of each log that this region retains
 	recentChecksums       checksumCache
-	electionState         ElectionState // this region's election state, as sent in reports
-	lastProbe             Probe         // the last probe sent to the peers
-	reportNow             bool          // whether a change must be reported without delay
+	electionState         ElectionState          // this region's election state, as sent in reports
+	lastProbe             Probe                  // the last probe sent to the peers
+	reportNow             bool                   // whether a change must be reported without delay
+	indexes               func() map[string]bool // returns the value of Report.Indexes
 	derivedStateUpdatedAt time.Time
 	lastVectorWait        time.Time // when a caller last had to wait for a version vector
 	savedPeerListOutdated bool      // whether the database's list of registered peers is outdated by a rollback
@@ -36,6 +37,7 @@ func New(self, instance string, now func() time.Time) *Tracker {
 		self: self, instanceID: instance, removedRegionLogs: map[string]crdt.Vector{}, deliveryCountAtLinkClose: map[string]uint64{}, rates: map[crdt.Origin]logRates{},
 		changed: make(chan struct{}), statusChanged: make(chan struct{}),
 	}
+	t.indexes = func() map[string]bool { return nil }
 	t.markStale("starting")
 	return t
 }
