@@ -59,11 +59,12 @@ func ParseETag(text string) ETag {
 }
 
 // A write returns the ETag of a prefs record with at most MaxETagFields fields, and Write.IfMatch works on one with at
-// most MaxIfMatchFields. Removed fields count until they are garbage-collected.
+// most MaxIfMatchFields. Removed fields that await garbage collection count only towards the first limit. For
+// Write.IfMatch they have their own, which is 20 times as high.
 const MaxETagFields, MaxIfMatchFields = 256, 10_000
 
 // ErrTooManyFields rejects a write with Write.IfMatch. Nothing was written.
-var ErrTooManyFields = fmt.Errorf("a write can be conditional on the ETag of at most %d fields", MaxIfMatchFields)
+var ErrTooManyFields = fmt.Errorf("a write can be conditional on the ETag of at most %d fields, and 20 times as many removed ones that await garbage collection", MaxIfMatchFields)
 
 // The values of ConditionError.Reason.
 const (

@@ -14,7 +14,10 @@ type NamedRow[R any] struct {
 	Value R
 }
 
-// WholePrefs holds all stored fields of a prefs record whose ETag a write needs. They are read-only, so the store can
+// RemovedFieldsPerSample is the number of removed fields of which WholePrefs needs only the first.
+const RemovedFieldsPerSample = 20
+
+// WholePrefs holds the stored fields of a prefs record whose ETag a write needs. They are read-only, so the store can
 // share them with its cache. The transaction's changes are in Rows.Prefs.
 type WholePrefs struct {
 	ForIfMatch bool // true if a write is conditional on the tag
@@ -28,12 +31,25 @@ type WholePrefs struct {
 	written bool        // true if the transaction may have added fields
 }
 
-// MaxFields returns the number of stored fields above which the record is too wide.
+// MaxFields returns the number of visible fields, or of samples of removed ones, above which the record is too wide.
 func (w WholePrefs) MaxFields() int {
 	if w.ForIfMatch {
 		return region.MaxIfMatchFields
 	}
 	return region.MaxETagFields
+}
+
+// WithFields returns w with the fields that the store has read. More than twice MaxFields are always too many.
+func (w WholePrefs) WithFields(fields []NamedRow[crdt.Register]) WholePrefs {
+	removed := 0
+	for _, field := range fields {
+		if field.Value.Null {
+			removed++
+		}
+	}
+	w.Fields, w.TooWide = fields, max(removed, len(fields)-removed) > w.MaxFields()
+	w.Loaded = !w.TooWide
+	return w
 }
 
 // addETagReads requests the whole prefs record if w checks or returns its tag.
@@ -61,11 +77,13 @@ func (c *Tx) etag(ref region.Ref) (tag region.ETag) {
 	return tag
 }
 
-// forEachField visits the current fields of a record in Rows.WholePrefs, including removed and empty ones.
+// forEachField visits the current fields of a record in Rows.WholePrefs, including some removed and empty ones.
 func (c *Tx) forEachField(key string, visit func(name string, r crdt.Register)) {
 	whole, lifecycle := c.Rows.WholePrefs[key], c.Rows.lifecycle(region.Ref{Class: region.Prefs, Key: key})
 	for _, field := range whole.Fields {
-		if cell := c.Rows.Prefs[Member{key, field.Name}]; cell != nil {
+		if cell := c.Rows.Prefs[Member{key, field.Name}]; cell != nil && field.Value.Null && whole.written {
+			continue // The next loop visits it, like the removed fields that the store has left out.
+		} else if cell != nil {
 			field.Value = cell.New
 		}
 		if !lifecycle.IsFieldSoftDeleted(field.Value) {
@@ -76,7 +94,7 @@ func (c *Tx) forEachField(key string, visit func(name string, r crdt.Register)) 
 		return
 	}
 	for _, name := range c.loadedMemberNames(region.Prefs, key) {
-		if cell := c.Rows.Prefs[Member{key, name}]; cell.Old.Empty() {
+		if cell := c.Rows.Prefs[Member{key, name}]; cell.Old.Empty() || cell.Old.Null && !lifecycle.IsFieldSoftDeleted(cell.New) {
 			visit(name, cell.New)
 		}
 	}

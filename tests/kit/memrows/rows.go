@@ -72,16 +72,29 @@ func (r Rows) LoadReadSet(rows *state.Rows, indexes ...index.Stored) {
 
 func (r Rows) loadWholePrefs(rows *state.Rows) {
 	for key, whole := range rows.WholePrefs {
-		whole.Fields = nil
-		for id := range r {
-			if id.Class == region.Prefs && id.Key == key && id.LifecyclePart == "" {
-				whole.Fields = append(whole.Fields, state.NamedRow[crdt.Register]{Name: id.MemberName, Value: r[id].Register})
+		var fields []state.NamedRow[crdt.Register]
+		removed, softDeleted := 0, len(rows.Lifecycles[region.Prefs][key].Old.SoftDeletedUpTo) > 0
+		for _, row := range r.storedFields(key) {
+			if row.Register.Null {
+				removed++
+			}
+			if !row.Register.Null || softDeleted || removed%state.RemovedFieldsPerSample == 1 {
+				fields = append(fields, state.NamedRow[crdt.Register]{Name: row.MemberName, Value: row.Register})
 			}
 		}
-		whole.TooWide = len(whole.Fields) > whole.MaxFields()
-		whole.Loaded = !whole.TooWide
-		rows.WholePrefs[key] = whole
+		rows.WholePrefs[key] = whole.WithFields(fields)
 	}
+}
+
+// storedFields returns the rows of a prefs record in order, including removed and soft-deleted fields.
+func (r Rows) storedFields(key string) (fields []state.Row) {
+	for id := range r {
+		if id.Class == region.Prefs && id.Key == key && id.LifecyclePart == "" {
+			fields = append(fields, r[id])
+		}
+	}
+	slices.SortFunc(fields, func(a, b state.Row) int { return a.Compare(&b) })
+	return fields
 }
 
 // Changes returns the modifications made to rows since they were read. The caller may keep using rows.
