@@ -8,7 +8,8 @@
 //	logs, idempotency_keys, conflicts         data past its retention period                logs.go, retention.go
 //	obsolete_indexes                          secondary indexes that are stale or removed   indexes.go
 //
-// The job index_builds deletes nothing, but shares the same budget of the writer's time. Package eraser adds two jobs.
+// The jobs index_builds and expired_entries delete nothing, but share the same budget of the writer's time.
+// Package eraser adds two jobs.
 // One scheduler runs them all (scheduler.go).
 //
 // A job works in steps, each of which reads and changes a bounded number of rows. It searches on the readers' connections.

@@ -63,6 +63,7 @@ type Collector struct {
 
 	expiredRecordJobs  []*expiryJob
 	heavilyEditedTexts heavilyEditedTexts
+	lateExpiries       lateExpiries
 	hasSoftDeletedRows atomic.Bool // true if commits have soft-deleted rows since the last purge began
 
 	tombstoneWatermark, softDeleteWatermark atomic.Pointer[collectionWatermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
@@ -109,6 +110,7 @@ func (c *Collector) NotifyCommit(rows *state.Rows) {
 		return
 	}
 	c.heavilyEditedTexts.add(rows)
+	c.lateExpiries.addCommit(rows)
 	for class, lifecycles := range rows.Lifecycles {
 		for key, cell := range lifecycles {
 			if !cell.Old.SoftDeletedUpTo.Covers(cell.New.SoftDeletedUpTo) {

@@ -26,15 +26,17 @@ type IndexStore interface {
 	LastIndexSourceKey(ctx context.Context, d index.Definition) (string, error)
 }
 
-// IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns. They
-// are meant for one call of Run, and query nothing while there is nothing to do.
+// IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns, and
+// that park expired entries. They are meant for one call of Run, and query nothing while there is nothing to do.
 func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) []Job {
 	newJob := func() *indexJob {
 		return &indexJob{txRunner: txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerBuildStep}, db: db, wanted: wanted, lastKeys: map[int64]string{}}
 	}
+	parking := &parkingJob{indexJob: &indexJob{txRunner: c.newTxRunner(), db: db}}
 	return []Job{
 		{Name: "index_builds", Interval: time.Second, Step: newJob().build},
 		{Name: "obsolete_indexes", Interval: time.Second, Step: newJob().drop},
+		{Name: "expired_entries", Interval: time.Second, Step: parking.step},
 	}
 }
 

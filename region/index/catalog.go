@@ -19,7 +19,12 @@ type Stored struct {
 	// replaced by a new one.
 	Stale bool  `json:"stale"`
 	Build Build `json:"build"`
+	// ParkedUpTo is the latest expiry of a record that may have parked entries (see Entry.Parked), or "" if none has.
+	ParkedUpTo region.Expiry `json:"parked_up_to,omitempty"`
 }
+
+// MayBeParked reports whether a record with the given expiry may have parked entries.
+func (s Stored) MayBeParked(expiry region.Expiry) bool { return expiry != "" && expiry <= s.ParkedUpTo }
 
 // Build is the progress of the scan over the rows that an index covers.
 type Build struct {
@@ -38,9 +43,10 @@ type SourceRow struct {
 
 // Change is what one transaction does to the catalog. If ID is 0, it creates the index. Otherwise it drops the index, or
 // is a step of its build: it adds the entries of all rows that the transaction has read, and stores Build.
+// With Park it instead parks the entries of those rows that expire by ParkedUpTo, and stores ParkedUpTo and Stale.
 type Change struct {
 	Stored
-	Drop bool
+	Drop, Park bool
 }
 
 // Apply returns the catalog after change. A new index gets newID.
@@ -51,6 +57,8 @@ func (c Catalog) Apply(change Change, newID int64) Catalog {
 		return append(c, Stored{Definition: change.Definition, ID: newID})
 	case at >= 0 && change.Drop:
 		return slices.Delete(c, at, at+1)
+	case at >= 0 && change.Park:
+		c[at].ParkedUpTo, c[at].Stale = change.ParkedUpTo, c[at].Stale || change.Stale
 	case at >= 0:
 		c[at].Build = change.Build
 	}

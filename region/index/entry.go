@@ -19,6 +19,16 @@ type Entry struct {
 // keySeparator occurs in no key, so the key can be found from the end of a sort key.
 const keySeparator = "\x00"
 
+// Parked returns the form in which e is stored while its record has expired but cannot be deleted. Parked entries lie
+// beyond the range of every query, and are ordered by key, so they can be moved back without reading the record.
+func (e Entry) Parked() Entry {
+	e.SortKey = ParkedPrefix(e.Key) + e.SortKey
+	return e
+}
+
+// ParkedPrefix returns the prefix of the sort keys of a record's parked entries.
+func ParkedPrefix(key string) string { return afterAll + key + keySeparator }
+
 // EntryOf returns the entry of a record. valueOf returns the JSON value of d.Fields[i], or "" if the record lacks it.
 func (d Definition) EntryOf(key string, valueOf func(i int) string) Entry {
 	encoded := make([]byte, 0, 128)

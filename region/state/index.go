@@ -8,7 +8,7 @@ import (
 
 // An index entry is a function of a record's rows, so comparing the old and new rows of a transaction gives the entries
 // to delete and to insert. An expired record keeps its entry until its rows are deleted, and so does a soft-deleted tag.
-// Queries skip both.
+// Queries skip both. The entries of an expired record may be parked; a transaction that reads the record moves them back.
 
 // AddIndexReads adds the indexed fields of each prefs record in the read set, because an entry depends on all of them.
 // The store calls it after AddRequestedMembersToReadSet.
@@ -44,8 +44,11 @@ func (r *Rows) indexedPrefsKeys(d index.Definition) map[string]bool {
 	return keys
 }
 
-// AddIndexBuildRead adds a row whose entry a step of a build inserts.
+// AddIndexBuildRead adds a row whose entry a step of a build inserts, or that a transaction parks.
 func (r *Rows) AddIndexBuildRead(class region.Class, row index.SourceRow) {
+	if r.IndexChange != nil && r.IndexChange.Park {
+		r.AddLifecycleRead(region.Ref{Class: class, Key: row.Key})
+	}
 	switch class {
 	case region.Profile:
 		addToReadSet(r.Profile, row.Key)
@@ -58,6 +61,20 @@ func (r *Rows) AddIndexBuildRead(class region.Class, row index.SourceRow) {
 	}
 }
 
+// KeysToUnpark returns the records whose parked entries the store must move back before it applies the changes of
+// ForEachIndexChange. Every transaction that changes a record or its expiry has read its Lifecycle.
+func (r *Rows) KeysToUnpark(ix index.Stored) (keys []string) {
+	if ix.ParkedUpTo == "" || ix.Stale || r.IndexChange != nil {
+		return nil
+	}
+	for key, lifecycle := range r.Lifecycles[ix.Class] {
+		if ix.Covers(key) && ix.MayBeParked(lifecycle.Old.Expires()) {
+			keys = append(keys, key)
+		}
+	}
+	return keys
+}
+
 // ForEachIndexChange calls replace for each entry of ix that the transaction changes. Either entry may be zero. During
 // the build of ix, removed may be missing from the index, and added may be in it already.
 func (r *Rows) ForEachIndexChange(ix index.Stored, replace func(removed, added index.Entry)) {
@@ -66,8 +83,12 @@ func (r *Rows) ForEachIndexChange(ix index.Stored, replace func(removed, added i
 		return
 	}
 	r.forEachEntry(ix.Definition, func(before, after index.Entry) {
-		if step != nil {
+		switch {
+		case step == nil:
+		case !step.Park:
 			before = index.Entry{}
+		case after.SortKey != "" && step.MayBeParked(r.lifecycle(region.Ref{Class: ix.Class, Key: after.Key}).Expires()):
+			after = after.Parked()
 		}
 		if before != after {
 			replace(before, after)

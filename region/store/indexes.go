@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -31,6 +32,13 @@ const (
 			with (autovacuum_vacuum_scale_factor = 0.02);
 		alter table %[1]s alter sort_key set statistics 0, alter key set statistics 0, alter tag set statistics 0;
 	end $$`
+
+	// unparkEntries removes the prefixes $1 from the sort keys that have them.
+	unparkEntries = `with found as materialized (
+			select place, substr(sort_key, length(prefix) + 1) as sort_key, key, tag from unnest($1::bytea[]) prefix cross join lateral (
+				select ctid as place, * from %[1]s where sort_key > prefix and sort_key < prefix || decode('ff', 'hex') offset 0) parked),
+		deleted as (delete from %[1]s where ctid = any(array(select place from found)))
+		insert into %[1]s select sort_key, key, tag from found on conflict do nothing`
 )
 
 func indexTable(id int64) string { return fmt.Sprint("index_entries_", id) }
@@ -46,13 +54,14 @@ func (w *Session) loadIndexes(ctx context.Context) error {
 	catalog, current := index.Catalog{}, false
 	_, err := w.conn.Exec(ctx, createIndexCatalog)
 	if err == nil {
-		err = w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) from index_catalog", w.previousSessionID).Scan(&catalog, &current)
+		err = w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) or $2 = any(sessions) from index_catalog",
+			w.previousSessionID, sessionAlias(w.previousSessionID)).Scan(&catalog, &current)
 	}
 	if !current {
 		catalog = catalog.Invalidated()
 	}
 	if err == nil && len(catalog) > 0 {
-		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, []uuid.UUID{w.previousSessionID, w.id})
+		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, sessionsToStore(catalog, w.previousSessionID, w.id))
 	}
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return wrapUnavailable("read the catalog of indexes", err)
@@ -60,6 +69,19 @@ func (w *Session) loadIndexes(ctx context.Context) error {
 	w.publishIndexes(catalog)
 	return nil
 }
+
+// sessionsToStore returns the value of index_catalog.sessions. While entries may be parked, it consists of aliases.
+// Release 0.4.0, which would never move those entries back, then finds no session and builds the indexes again.
+func sessionsToStore(catalog index.Catalog, sessions ...uuid.UUID) []uuid.UUID {
+	if slices.ContainsFunc(catalog, func(ix index.Stored) bool { return ix.ParkedUpTo != "" }) {
+		for i, id := range sessions {
+			sessions[i] = sessionAlias(id)
+		}
+	}
+	return sessions
+}
+
+func sessionAlias(id uuid.UUID) uuid.UUID { return uuid.NewSHA1(id, []byte("parked")) }
 
 // publishIndexes makes a committed catalog current.
 func (w *Session) publishIndexes(catalog index.Catalog) {
@@ -80,6 +102,7 @@ func (w *Session) publishIndexes(catalog index.Catalog) {
 func (w *Session) queueIndexWrites(b *bulk.Batch, rows *state.Rows) index.Catalog {
 	change := rows.IndexChange
 	for _, ix := range w.indexes {
+		queueUnpark(b, ix.ID, rows.KeysToUnpark(ix))
 		statements := w.indexStatements[ix.ID]
 		rows.ForEachIndexChange(ix, func(removed, added index.Entry) {
 			if removed.SortKey != "" {
@@ -102,8 +125,20 @@ func (w *Session) queueIndexWrites(b *bulk.Batch, rows *state.Rows) index.Catalo
 	return w.queueIndexCatalog(b, w.indexes.Apply(*change, newID))
 }
 
+// queueUnpark queues a statement that moves the parked entries of the given records back to their places.
+func queueUnpark(b *bulk.Batch, indexID int64, keys []string) {
+	if len(keys) == 0 {
+		return
+	}
+	prefixes := make([][]byte, len(keys))
+	for i, key := range keys {
+		prefixes[i] = []byte(index.ParkedPrefix(key))
+	}
+	b.Queue(fmt.Sprintf(unparkEntries, indexTable(indexID)), prefixes)
+}
+
 // queueIndexCatalog queues a statement that stores catalog, and returns catalog.
 func (w *Session) queueIndexCatalog(b *bulk.Batch, catalog index.Catalog) index.Catalog {
-	b.Queue(saveIndexCatalog, catalog, []uuid.UUID{w.id})
+	b.Queue(saveIndexCatalog, catalog, sessionsToStore(catalog, w.id))
 	return catalog
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
@@ -23,6 +24,9 @@ func (t *tables) indexesAfter(rows *state.Rows, commitCount int64) (index.Catalo
 	}
 	for _, ix := range catalog {
 		entries[ix.ID] = cloneMap(t.indexEntries[ix.ID])
+		for _, key := range rows.KeysToUnpark(ix) {
+			unpark(entries[ix.ID], key)
+		}
 		rows.ForEachIndexChange(ix, func(removed, added index.Entry) {
 			if delete(entries[ix.ID], removed.SortKey); added.SortKey != "" {
 				entries[ix.ID][added.SortKey] = added
@@ -30,6 +34,16 @@ func (t *tables) indexesAfter(rows *state.Rows, commitCount int64) (index.Catalo
 		})
 	}
 	return catalog, entries
+}
+
+// unpark moves the parked entries of a record back to their places.
+func unpark(entries map[string]index.Entry, key string) {
+	for stored, e := range entries {
+		if sortKey, parked := strings.CutPrefix(stored, index.ParkedPrefix(key)); parked {
+			delete(entries, stored)
+			entries[sortKey] = index.Entry{SortKey: sortKey, Key: key, Tag: e.Tag}
+		}
+	}
 }
 
 // Indexes implements gc.IndexStore.

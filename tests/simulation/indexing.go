@@ -5,8 +5,11 @@ import (
 	"strings"
 
 	"github.com/pangea-db/pangea/gen/audit"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/tests/kit/memrows"
 )
 
 // defineIndex implements the command "index". The index stays in the region's later topologies.
@@ -31,11 +34,17 @@ func (m *machine) withIndexes(t topology.Topology) *topology.Topology {
 	return &t
 }
 
-// checkIndexEntries checks that no entry outlives its rows, and that a ready index lacks none.
+// checkIndexEntries checks that no entry outlives its rows, that a ready index lacks none, and that only those of expired
+// records are parked.
 func (w *World) checkIndexEntries(name string, t *tables) {
 	for _, ix := range t.indexes {
 		got, want := t.indexEntries[ix.ID], t.rows.ScanIndexEntries(ix.Definition)
 		for sortKey, e := range got {
+			sortKey, parked := strings.CutPrefix(sortKey, index.ParkedPrefix(e.Key))
+			if e.SortKey = sortKey; parked && !ix.Stale {
+				expiry := t.rows[memrows.RowID{Class: ix.Class, Key: e.Key, LifecyclePart: state.ExpiryRowName}].Register.Value
+				w.check("parked index entry", ix.MayBeParked(region.Expiry(expiry)), "%+v in %s has parked %q, which expires at %q", ix, name, e, expiry)
+			}
 			w.check("index entry of "+ix.Class.String(), ix.Stale || want[sortKey] == e, "%s in %s has %q, but the rows give %q", ix.Name, name, e, want)
 		}
 		w.check("complete index", ix.Stale || !ix.Build.Done || len(got) == len(want), "%s in %s has %q, but the rows give %q", ix.Name, name, got, want)

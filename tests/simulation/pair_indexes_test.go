@@ -61,7 +61,7 @@ func (w *pair) softDeletePrefs(p *party) {
 	w.commit(p, w.plan(p, region.Write{Op: region.DeleteRecord, RecordClass: region.Prefs, Key: "a b"}))
 }
 
-// buildIndexes drops the stale indexes and perhaps another, and creates or continues the rest.
+// buildIndexes drops the stale indexes and perhaps another, and creates, continues or parks the rest.
 func (w *pair) buildIndexes(p, _ *party) {
 	wanted := slices.DeleteFunc(w.indexDefinitions(), func(index.Definition) bool { return w.chance.IntN(12) == 0 })
 	for _, ix := range p.store.Indexes().Obsolete(wanted) {
@@ -85,8 +85,21 @@ func (w *pair) buildIndexes(p, _ *party) {
 		}
 		if ix.Build != p.store.Indexes().Find(d).Build {
 			w.changeIndex(p, index.Change{Stored: ix}, sources)
+		} else if ix.Build.Done {
+			w.parkExpired(p, ix)
 		}
 	}
+}
+
+// parkExpired parks the entries of all expired records in a complete index.
+func (w *pair) parkExpired(p *party, ix index.Stored) {
+	sources, err := p.store.IndexSourceRows(context.Background(), ix.Definition, index.SourceRow{}, 1000)
+	must(w.t, err)
+	for i := range sources {
+		sources[i].Bytes = 0
+	}
+	ix.ParkedUpTo = region.ExpiryAt(w.now)
+	w.changeIndex(p, index.Change{Stored: ix, Park: true}, slices.Compact(sources))
 }
 
 func (w *pair) changeIndex(p *party, change index.Change, sources []index.SourceRow) {
