@@ -69,3 +69,14 @@ func (s *Store) BlockLongCounts() (release func()) {
 	s.longCountSlot <- struct{}{}
 	return func() { <-s.longCountSlot }
 }
+
+// LifecycleEntriesRead returns the number of index entries that Postgres reads for the lifecycles of some counters.
+func (w *Session) LifecycleEntriesRead(ctx context.Context, keys ...string) (n int, err error) {
+	const count = "select pg_stat_get_xact_tuples_returned('life_pkey'::regclass)"
+	before, b := 0, &pgx.Batch{}
+	b.Queue(count).QueryRow(func(row pgx.Row) error { return row.Scan(&before) })
+	b.Queue(w.store.classes.lifecycles[region.Counter].selectByKeysSQL, keys)
+	b.Queue(count).QueryRow(func(row pgx.Row) error { return row.Scan(&n) })
+	err = w.conn.SendBatch(ctx, b).Close()
+	return n - before, err
+}

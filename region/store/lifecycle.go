@@ -21,11 +21,13 @@ const lifecycleColumns = "key, part, value, stamp, origin, seq, ordinal"
 
 func newLifecycleTable(s *Store, class region.Class) *lifecycleTable {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", lifecycleColumns, class)
+	// With "key = any($1)" and no statistics, Postgres would search the primary key by class alone, and filter the keys.
+	byKeys := "select found.* from (select distinct unnest($1::text[])) asked(wanted), lateral (select * from " + rows + " where key = wanted offset 0) found order by key"
 	cells := func(r *state.Rows) map[string]*state.RowChange[state.Lifecycle] { return r.Lifecycles[class] }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Lifecycle]{Measure: lifecycleCacheSize, CopySharedMemory: cloneLifecycleStrings, CloneForWrite: state.Lifecycle.Clone})
 	return &lifecycleTable{
 		tableLayout:  tableLayout{class: class, table: rows},
-		readBatcher:  readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: "select * from " + rows + " where key = any($1) order by key", scan: scanLifecycles},
+		readBatcher:  readBatcher[string, state.Lifecycle]{store: s, cache: cache, selectByKeysSQL: byKeys, scan: scanLifecycles},
 		rowChangesOf: cells, queueChangedRows: func(b *bulk.Batch, cells map[string]*state.RowChange[state.Lifecycle]) {
 			putLifecycles(b, class, cells)
 		},
