@@ -44,6 +44,11 @@ func (v View) reportsCoverAllEntries() bool {
 	for _, p := range v.peers {
 		coming[p.lastReport.Origin] = max(coming[p.lastReport.Origin], p.lastReport.Head.Seq)
 	}
+	for log, stored := range v.local.Stored {
+		if p := v.peer(log.Region); p != nil && p.lastReport.Origin != log && stored > coming[log] {
+			return false // Entries of another log of the peer are stored here, and wait for their dependencies.
+		}
+	}
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool { return !coming.Covers(p.lastReport.Stored) })
 }
 
