@@ -10,10 +10,10 @@ import (
 
 // A WAL segment holds about writesPerWALSegment writes. The setting max_wal_size limits Postgres to about maxWALSegments
 // segments.
-const writesPerWALSegment, maxWALSegments = 10_000, 120
+const writesPerWALSegment, maxWALSegments = 2500, 480
 
 // preallocateWAL creates WAL segments before the measurement. A new database would otherwise create them during
-// commits, which would then take 15 to 20 ms.
+// commits, which would then take 3 to 5 ms longer.
 func preallocateWAL(ctx context.Context, w *experiment.World, steps []*loadStep) error {
 	db, err := w.Databases.OpenDatabase(regionUnderTest(w.Topology).Name)
 	if err != nil {

@@ -82,9 +82,9 @@ func (c *Cluster) createDataDir(ctx context.Context, dir string) error {
 	if err := c.bin.runAs.makeOwnedDir(dir); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
 	}
-	// Use small WAL segments, because commits wait while a segment is created: 10 ms for 4 MB, against 40 ms for the
+	// Use small WAL segments, because commits wait while a segment is created: 3 ms for 1 MB, against 40 ms for the
 	// default of 16 MB.
-	if err := process.Run(c.programCommand(ctx, "initdb", "-D", c.parentDirAccess.pathForChildProcess(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=4")); err != nil {
+	if err := process.Run(c.programCommand(ctx, "initdb", "-D", c.parentDirAccess.pathForChildProcess(dir), "-U", User, "-E", "UTF8", "--locale=C", "--auth=trust", "--wal-segsize=1")); err != nil {
 		return err
 	}
 	create := c.programCommand(ctx, "postgres", "--single", "-D", c.parentDirAccess.pathForChildProcess(dir), "postgres")

@@ -97,7 +97,7 @@ func withStackSettings(env []string) []string {
 // fewer garbage collections and a smaller cache. Values already in env take precedence.
 func (s *Stack) withGoRuntimeDefaults(env []string) []string {
 	defaults := []string{"GOGC=300", "PANGEA_CACHE_SIZE=32MiB"}
-	if !s.UseAllCPUs {
+	if !s.UseAllCPUs && len(s.Topology().Regions) > 1 {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}
 	return append(defaults, env...) // exec.Cmd uses the last value of a duplicate variable

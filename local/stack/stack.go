@@ -28,7 +28,8 @@ type Stack struct {
 	PostgresTemplateDir string
 	// UseTmpfsDisks puts each database of a temporary stack on a small tmpfs, for disk-full tests.
 	UseTmpfsDisks bool
-	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them.
+	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them if there
+	// are several regions.
 	UseAllCPUs bool
 
 	postgresInstallMu sync.Mutex // serializes the search for Postgres, which may install it
