@@ -9,6 +9,7 @@ import (
 // write may have taken effect.
 var (
 	ErrUnavailable          = errors.New("the region's database is not available")
+	ErrOverloaded           = fmt.Errorf("%w: too many writes are waiting", ErrUnavailable)
 	ErrUnknownOutcome       = errors.New("the outcome of the write is unknown")
 	ErrOverflow             = errors.New("the counter would pass 2^60")
 	ErrEditTooLarge         = errors.New("the edit is too large")

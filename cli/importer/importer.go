@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -32,7 +33,8 @@ type importer struct {
 	records               *recordReader
 	report                *report
 	check, merge, restock bool
-	retryFor              time.Duration // how long a chunk is retried after its first failure
+	retryFor              time.Duration // how long a chunk is retried while no other chunk succeeds
+	successes             atomic.Int64
 }
 
 // chunk is a group of consecutive rows that are imported together.
@@ -91,12 +93,15 @@ func (im *importer) waitForSecondRegion(ctx context.Context) error {
 
 func (im *importer) retry(ctx context.Context, attempt func() error) error {
 	err := attempt()
-	for end := time.Now().Add(im.retryFor); isTemporary(err) && time.Now().Before(end) && poll.Sleep(ctx, retryPause); {
-		err = attempt()
+	for end, seen := time.Now().Add(im.retryFor), im.successes.Load(); isTemporary(err) && time.Now().Before(end) && poll.Sleep(ctx, retryPause); {
+		if err = attempt(); im.successes.Load() > seen { // A region that slows batches down refuses some of them.
+			end, seen = time.Now().Add(im.retryFor), im.successes.Load()
+		}
 	}
 	if err != nil {
 		return fmt.Errorf("%w (when that is resolved, run the same command again to continue)", err)
 	}
+	im.successes.Add(1)
 	return nil
 }
 

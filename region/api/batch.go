@@ -37,7 +37,10 @@ func (c *httpCall) postBatch() error {
 	}
 	c.responseVector = &encodedVector{}
 	b.parseNextChunk(batchLinesPerCommit)
-	b.commitChunk()
+	if b.commitChunk(); b.chunkWasRefused() {
+		c.responseVector = nil
+		return errTooManyBatches()
+	}
 	c.setHeaders(http.StatusOK, contentNDJSON)
 	if len(b.unparsedBody) > 0 {
 		c.req.Response.Header.Del("X-Version-Vector") // The batch's final version vector is not known yet.
@@ -82,31 +85,6 @@ func (b *batchRequest) parseNextChunk(n int) bool {
 		}
 	}
 	return len(b.chunkLines) > 0
-}
-
-// acquireCommitSlot acquires the semaphore that limits concurrent batch commits. The semaphore is released after each
-// chunk of lines, so that a slow client does not hold it. A small batch does not need it.
-func (b *batchRequest) acquireCommitSlot() error {
-	if len(b.body) <= maxUnthrottledBatchBytes {
-		return nil
-	}
-	wait := maxWaitOfBegunBatch
-	if b.parsedLineCount == 0 {
-		wait = b.api.cfg.RequestTimeout / 5 // A router in front must not time out.
-	}
-	ctx := b.api.deadlines.withTimeout(wait, time.Now())
-	select {
-	case b.api.batchSlots <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return problemBusy.withDetail("Nothing was written: too many batches at once, try again in a second.")
-	}
-}
-
-func (b *batchRequest) releaseCommitSlot() {
-	if len(b.body) > maxUnthrottledBatchBytes {
-		<-b.api.batchSlots
-	}
 }
 
 // streamResults commits the rest of the batch chunk by chunk, and sends each chunk's results. The first chunk must

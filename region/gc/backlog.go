@@ -19,7 +19,7 @@ const (
 // backlogMeter estimates the whole backlog of one job, of which a step sees only a page.
 type backlogMeter struct {
 	roundStart, nextEstimateAt time.Time
-	foundGarbage               bool // whether a step of this round has reported a backlog
+	changedRows                int // in this round
 	size                       int
 	collectable                schedule.Backlog
 	trend                      schedule.Trend
@@ -28,19 +28,20 @@ type backlogMeter struct {
 // update completes p, the result of a step that began at stepStart. It reports whether the job is behind, so that its
 // next round should not wait.
 func (m *backlogMeter) update(ctx context.Context, job Job, stepStart time.Time, p *Progress) (isBehind bool) {
-	m.roundStart, m.foundGarbage = cmp.Or(m.roundStart, stepStart), m.foundGarbage || p.Backlog > 0
-	isLong := m.foundGarbage && time.Since(m.roundStart) > longRound
+	m.roundStart, m.changedRows = cmp.Or(m.roundStart, stepStart), m.changedRows+p.changedRows
+	isLong := m.changedRows > 0 && time.Since(m.roundStart) > longRound
 	isBlocked := p.WaitsFor != "" && p.Backlog >= schedule.MinRows
 	if job.Estimate != nil && (isLong || isBlocked) && time.Now().After(m.nextEstimateAt) {
 		m.estimate(ctx, job)
 	}
 	if !p.HasMoreSteps {
-		if m.roundStart, m.foundGarbage = (time.Time{}), false; !isLong {
+		if !isLong || m.changedRows < m.collectable.Size/4 { // What a whole round has left cannot be collected.
 			m.collectable, m.trend = schedule.Backlog{}, schedule.Trend{}
 		}
 		if !isLong && !isBlocked {
 			m.size = 0
 		}
+		m.roundStart, m.changedRows = time.Time{}, 0
 	}
 	if p.HasMoreSteps || isBlocked {
 		p.Backlog = max(p.Backlog, m.size)

@@ -112,7 +112,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	}
 	due, read, p := j.selectDueExpiries(ctx, view, page, seen)
 	p.HasMoreSteps = j.cursor.advance(page[:read], read == len(page) && read < j.pageSize)
-	j.pageSize, p.usedWriter = min(2*read, maxRowsPerTx), len(due) > 0
+	j.pageSize, p.changedRows = min(2*read, maxRowsPerTx), len(due)
 	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.IsStatementError(err) {
 		p.HasMoreSteps, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {

@@ -13,8 +13,6 @@ import (
 
 const (
 	rowsPerCountStep = 2000
-	// minRowsPerBuildStep is below minRowsPerTx, because each new entry goes to a different page of the B-tree.
-	minRowsPerBuildStep = 100
 	// maxBytesPerBuildStep bounds the values that the writer reads and parses in one step of a build.
 	maxBytesPerBuildStep = 256 << 10
 )
@@ -30,7 +28,7 @@ type IndexStore interface {
 // that park expired entries. They are meant for one call of Run, and query nothing while there is nothing to do.
 func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) []Job {
 	newJob := func() *indexJob {
-		return &indexJob{txRunner: txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerBuildStep}, db: db, wanted: wanted, lastKeys: map[int64]string{}}
+		return &indexJob{txRunner: c.newTxRunner(), db: db, wanted: wanted, lastKeys: map[int64]string{}}
 	}
 	parking := &parkingJob{indexJob: &indexJob{txRunner: c.newTxRunner(), db: db}}
 	return []Job{
@@ -69,7 +67,7 @@ func (j *indexJob) build(ctx context.Context) (_ Progress, err error) {
 	default:
 		err = j.addEntries(ctx, *next)
 	}
-	return j.progressWithMoreSteps(Progress{}, 0), err
+	return j.progressWithMoreSteps(Progress{}, max(0, next.Build.TotalRows-next.Build.Rows)), err
 }
 
 // sourceRows returns the next page of the rows that the build of ix must read. The build ends at the last key that

@@ -48,7 +48,7 @@ type Progress struct {
 	OldestGarbageAt time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor        string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	usedWriter   bool
+	changedRows  int // how many rows or records the step has changed through the writer
 	collectable  schedule.Backlog
 	failingSince time.Time // the start of the current series of failures; zero if this step succeeded
 }
@@ -112,7 +112,7 @@ func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 		switch {
 		case failed:
 			poll.Sleep(ctx, min(job.Interval, maxStepPause))
-		case p.HasMoreSteps && p.usedWriter:
+		case p.HasMoreSteps && p.changedRows > 0:
 		case p.HasMoreSteps || isBehind:
 			poll.Sleep(ctx, min(took, maxStepPause))
 		default:

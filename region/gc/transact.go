@@ -10,7 +10,7 @@ import (
 
 const (
 	// A job changes between minRowsPerTx and maxRowsPerTx rows in a transaction, as the writer's slices allow.
-	minRowsPerTx, maxRowsPerTx = 50, 4000
+	minRowsPerTx, initialRowsPerTx, maxRowsPerTx = 50, 200, 4000
 	// rowsPerScanPage is how many rows a job reads at once to find records or to count its backlog.
 	rowsPerScanPage = 500
 )
@@ -19,13 +19,12 @@ const (
 type txRunner struct {
 	*Collector
 	rowLimit    int // how many rows the next transaction may change
-	minRowLimit int // the lowest value of rowLimit
 	rowCost     schedule.RowCost
-	usedWriter  bool // whether the current step has run a transaction
+	changedRows int // by the current step
 }
 
 func (c *Collector) newTxRunner() txRunner {
-	return txRunner{Collector: c, rowLimit: minRowsPerTx, minRowLimit: minRowsPerTx}
+	return txRunner{Collector: c, rowLimit: initialRowsPerTx}
 }
 
 // transact loads rows, calls change, and commits, in one transaction. change returns the highest timestamp of the
@@ -41,13 +40,14 @@ func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*
 	})
 	w.rowCost.Observe(changes, took)
 	// After a small transaction the next may come much later, when requests have returned.
-	w.rowLimit, w.usedWriter = max(w.minRowLimit, min(w.rowCost.Rows(nextSlice), 4*changes, maxRowsPerTx)), true
+	w.rowLimit = max(minRowsPerTx, min(w.rowCost.Rows(nextSlice), max(4*changes, initialRowsPerTx), maxRowsPerTx))
+	w.changedRows += changes
 	return err
 }
 
 // progressWithMoreSteps adds extraItems to the backlog, and returns a Progress that requests another step.
 func (w *txRunner) progressWithMoreSteps(backlog Progress, extraItems int) Progress {
 	backlog.HasMoreSteps, backlog.Backlog = true, backlog.Backlog+extraItems
-	backlog.usedWriter, w.usedWriter = w.usedWriter, false
+	backlog.changedRows, w.changedRows = w.changedRows, 0
 	return backlog
 }

@@ -56,6 +56,9 @@ func (t *TextCache) Read(key string) (value string, at crdt.Vector, ok bool) {
 		return "", nil, false
 	}
 	c, known := t.get(key)
+	if known {
+		t.texts[key].reused = true
+	}
 	return c.value, c.version, known
 }
 
@@ -130,7 +133,7 @@ func (t *TextCache) get(key string) (c cachedText, known bool) {
 	if s == nil {
 		return c, false
 	}
-	s.reused = s.lastCommit != 0 || s.size > maxRecordBytes
+	s.reused = s.reused || s.lastCommit != 0 || s.size > maxRecordBytes
 	return s.cached, true
 }
 

@@ -39,10 +39,11 @@ type Trend struct {
 	observed bool
 }
 
-// Observe records the current size of the backlog. The growth is measured from the lowest size so far.
+// Observe records the current size of the backlog. The growth is measured from the lowest size so far, and a
+// tenth of that is tolerated, because sizes are estimates.
 func (t *Trend) Observe(size int) Backlog {
 	if !t.observed || size < t.lowest {
 		*t = Trend{size, true}
 	}
-	return Backlog{Size: size, Growth: size - t.lowest}
+	return Backlog{Size: size, Growth: max(0, size-t.lowest-t.lowest/10)}
 }

@@ -1,6 +1,9 @@
 package schedule
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 const (
 	// groupWindow is how long after the start of a short commit of requests the writer stops waiting for its clients.
@@ -22,8 +25,7 @@ type Scheduler struct {
 
 	last      [NumKinds]Transaction
 	lastKind  Kind
-	lastBulk  Kind
-	mergedAt  time.Time // the start of the last transaction that merged, with or without requests
+	servedAt  [NumKinds]time.Time // the start of the last transaction with work of each kind
 	notBefore [NumKinds]time.Time
 	fixedCost fixedCost
 	rowCosts  [NumKinds]RowCost
@@ -66,14 +68,13 @@ func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok b
 	return kind, at, true
 }
 
-// nextBulk returns the bulk work that may start first. Kinds that may start now take turns.
+// nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served.
 func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
-	for i := range NumKinds {
-		k := (s.lastBulk + 1 + i) % NumKinds
-		if k == Requests || q.Length[k] == 0 {
+	for k := Requests + 1; k < NumKinds; k++ {
+		if q.Length[k] == 0 {
 			continue
 		}
-		if start := later(now, s.earliestStart(k, q)); !ok || start.Before(at) {
+		if start := later(now, s.earliestStart(k, q)); !ok || cmp.Or(start.Compare(at), s.servedAt[k].Compare(s.servedAt[kind])) < 0 {
 			kind, at, ok = k, start, true
 		}
 	}
@@ -89,7 +90,7 @@ func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {
 	case k == Batches:
 		return later(at, last.End.Add(s.pauseOfBatches()))
 	case k == Merges && q.MergeIsSmall:
-		return later(at, s.mergedAt.Add(s.MinMergeInterval))
+		return later(at, s.servedAt[Merges].Add(s.MinMergeInterval))
 	}
 	return at
 }
@@ -108,11 +109,11 @@ func (s *Scheduler) groupCompleteAt(q Queues) time.Time {
 // Record adds a transaction that has ended, and returns its time beyond the fixed cost of a commit.
 func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	s.last[t.Kind], s.lastKind, variableCost = t, t.Kind, t.took()
-	if t.Kind == Merges || t.WithMerge {
-		s.mergedAt = t.Start
+	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
+		s.servedAt[Merges] = t.Start
 	}
 	if t.Kind != Requests {
-		if s.lastBulk = t.Kind; t.Committed {
+		if t.Committed {
 			variableCost = max(0, t.took()-s.fixedCost.median())
 		}
 		s.rowCosts[t.Kind].Observe(t.Rows, variableCost)

@@ -12,7 +12,8 @@ type model struct {
 	Scheduler
 	fixed        time.Duration
 	requestEvery time.Duration // the time between two requests; 0 for none
-	bulk         []Kind        // the kinds that always have work
+	smallMerges  bool
+	bulk         []Kind // the kinds that always have work
 
 	busy        [NumKinds]time.Duration
 	lastRows    [NumKinds]int
@@ -25,7 +26,7 @@ func (m *model) run() *model {
 	start := time.Unix(1e9, 0)
 	m.RecordEmptyCommit(m.fixed)
 	for now, served := start, 0; now.Sub(start) < modelTime; {
-		var q Queues
+		q := Queues{MergeIsSmall: m.smallMerges}
 		for _, k := range m.bulk {
 			q.Length[k] = 1
 		}
@@ -46,7 +47,7 @@ func (m *model) run() *model {
 			served += rows
 		}
 		took := m.fixed + time.Duration(rows)*10*time.Microsecond
-		m.Record(Transaction{Kind: kind, Start: now, End: now.Add(took), Rows: rows, Committed: true})
+		m.Record(Transaction{Kind: kind, Start: now, End: now.Add(took), Rows: rows, Committed: true, WithMerge: kind == Requests && m.smallMerges})
 		now, m.busy[kind], m.lastRows[kind] = now.Add(took), m.busy[kind]+took, rows
 	}
 	return m
@@ -76,6 +77,13 @@ func TestNoKindStarvesUnderOverload(t *testing.T) {
 	m.wantShare(t, Requests, 0.4, 0.6)
 	for _, k := range allBulk() {
 		m.wantShare(t, k, 0.1, 0.25)
+	}
+}
+
+func TestSmallMergesStarveNoKind(t *testing.T) {
+	m := (&model{fixed: 10 * ms, requestEvery: ms, bulk: allBulk(), smallMerges: true}).run()
+	for _, k := range []Kind{Batches, Garbage, IndexBuilds} {
+		m.wantShare(t, k, 0.1, 0.3)
 	}
 }
 

@@ -104,7 +104,7 @@ func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found row
 		found, err = collectByKey(rows, r.scan)
 		return err
 	})
-	if err := r.store.readDurable(ctx, batch, r.store.cold.takeSample()); err != nil {
+	if err := r.store.readDurable(ctx, batch, r.store.cold.takeSample(false)); err != nil {
 		return nil, fmt.Errorf("read rows: %w", WrapAsNothingWritten(err))
 	}
 	return found, nil

@@ -6,16 +6,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
+// maxCachedReadRows bounds the time for which one read locks the cache.
+const maxCachedReadRows = 2000
+
 // readFromCache returns the records named by refs if all of them are cached, and they fit into maxBytes. Rows, lifecycles
 // and version vector are those of one commit (I6, I15).
 func (s *Store) readFromCache(refs []region.Ref, maxBytes int) (p region.Page, ok bool) {
+	rows := 0
 	p.Vector, ok = s.cache.View(func() bool {
 		for _, ref := range refs {
 			item, ok := s.cachedItem(ref)
 			for _, m := range item.Members {
 				maxBytes -= len(m.Name) + len(m.Value)
 			}
-			if p.Items = append(p.Items, item); !ok || maxBytes < 0 {
+			if p.Items, rows = append(p.Items, item), rows+len(item.Members); !ok || maxBytes < 0 || rows > maxCachedReadRows {
 				return false
 			}
 		}

@@ -30,20 +30,25 @@ const selectPagesRead = `select coalesce(sum(pg_stat_get_xact_blocks_fetched(rel
 // not, prefetches and further connections only cost processor time. Latency alone cannot tell a slow disk from a busy
 // machine, so a sample of the queries asks Postgres how many pages they have read.
 type coldDetector struct {
-	start                   time.Time
-	coldUntil, nextSampleAt atomic.Int64 // in nanoseconds since start
-	coldPages               atomic.Int64
-	cannotSample            atomic.Bool // true if the server refuses selectPagesRead; the data then counts as cold
+	start                                     time.Time
+	coldUntil, nextSampleAt, nextBulkSampleAt atomic.Int64 // in nanoseconds since start
+	coldPages                                 atomic.Int64
+	cannotSample                              atomic.Bool // true if the server refuses selectPagesRead; the data then counts as cold
 }
 
 func (d *coldDetector) isCold() bool {
 	return int64(time.Since(d.start)) < d.coldUntil.Load() && d.coldPages.Load() >= minColdPages || d.cannotSample.Load()
 }
 
-// takeSample reports whether the caller's query is the next sample.
-func (d *coldDetector) takeSample() bool {
-	now, due := time.Since(d.start), d.nextSampleAt.Load()
-	return int64(now) >= due && !d.cannotSample.Load() && d.nextSampleAt.CompareAndSwap(due, int64(now+coldSampleInterval))
+// takeSample reports whether the caller's query is the next sample. Bulk work has samples of its own, because many
+// requests for hot keys would otherwise hide it.
+func (d *coldDetector) takeSample(isBulk bool) bool {
+	next := &d.nextSampleAt
+	if isBulk {
+		next = &d.nextBulkSampleAt
+	}
+	now, due := time.Since(d.start), next.Load()
+	return int64(now) >= due && !d.cannotSample.Load() && next.CompareAndSwap(due, int64(now+coldSampleInterval))
 }
 
 // sampled returns the queries of b between two readings of the counter of the given tables.

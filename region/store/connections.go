@@ -23,19 +23,24 @@ type connections struct {
 	votePool *pgxpool.Pool
 	poolSize int
 
-	scanSlots      semaphore // half of the pool, for all transactions of readers and for the prefetches of bulk work
-	pageReadSlots  semaphore // for multi-record reads
-	longCountSlot  semaphore // for the one read that may count large sets or index ranges
+	prefetchSlots semaphore // leaves a quarter of the pool to reads
+
+	// The next three give scans about half of the pool.
+	auditSlots    semaphore // for digests and ledgers, which read whole tables
+	pageReadSlots semaphore // for multi-record reads
+	longCountSlot semaphore // for the one read that may count large sets or index ranges
+
 	textQuerySlots semaphore // for PreloadTexts
 }
 
 func (c *connections) open(ctx context.Context, cfg *pgxpool.Config, total int) (err error) {
 	c.poolSize = total - reservedConnections
-	c.scanSlots, c.pageReadSlots = make(semaphore, c.poolSize/2), make(semaphore, max(3, c.poolSize/4))
+	c.prefetchSlots = make(semaphore, c.poolSize*3/4)
+	c.auditSlots, c.pageReadSlots = make(semaphore, max(1, c.poolSize/8)), make(semaphore, max(2, c.poolSize/4))
 	c.longCountSlot, c.textQuerySlots = make(semaphore, 1), make(semaphore, 2)
 	for pool, size := range map[**pgxpool.Pool]int{&c.pool: c.poolSize, &c.logPool: 1, &c.votePool: 1} {
 		sized := cfg.Copy()
-		sized.MaxConns, sized.MinConns = int32(size), int32(min(1, size-1))
+		sized.MaxConns, sized.MinConns = int32(size), 1
 		if *pool, err = pgxpool.NewWithConfig(ctx, sized); err != nil {
 			return fmt.Errorf("open the readers' pool: %w", err)
 		}

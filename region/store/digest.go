@@ -39,10 +39,7 @@ func (s rowHashSum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.l
 func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error) {
 	d := region.Digest{Region: s.cfg.Region, Classes: map[string]region.ClassDigest{}}
 	yield := s.requests.newYield(ctx)
-	err := s.withReadTx(ctx, func(tx pgx.Tx) (err error) {
-		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
-			return err
-		}
+	err := s.withAuditTx(ctx, func(tx pgx.Tx) (err error) {
 		vector, err := readVector(ctx, tx, "select origin, applied from vector")
 		if err != nil {
 			return err

@@ -49,8 +49,9 @@ func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]sta
 	for log, seq := range after {
 		logs, seqs = append(logs, log.String()), append(seqs, seq)
 	}
-	found, _ := w.conn.Query(w.ctx, `select key, field from prefs join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1)
-		union all select key, substr(part, length($5) + 1) from life where class = $4 and key = any($1) and starts_with(part, $5)`,
+	found, _ := w.conn.Query(w.ctx, `select key, field from prefs join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1::text[])
+		union all select key, substr(part, length($5) + 1) from unnest($1) wanted,
+			lateral (select * from life where class = $4 and key = wanted offset 0) life where starts_with(part, $5)`,
 		keys, logs, seqs, region.Prefs.String(), state.RevivableWriteRowPrefix)
 	fields, err := pgx.CollectRows(found, pgx.RowToStructByPos[state.Member])
 	return fields, wrapUnavailable("list the fields that a deletion may spare", err)

@@ -12,6 +12,9 @@ import (
 // sampledPages is the number of a table's pages from which garbage is estimated. For a smaller table the count is exact.
 const sampledPages = 500
 
+// sampleNoiseRows is the number of collectable rows in a sample that may be there by chance. They fill a page or two.
+const sampleNoiseRows = 100
+
 // GarbageKind selects what EstimateGarbage counts.
 type GarbageKind int
 
@@ -56,9 +59,9 @@ func (s *Store) EstimateGarbage(ctx context.Context, q GarbageQuery) (all, colle
 			select $1::text as here, $2::text as now, $3::text as cutoff, $4::bigint as cutoff_stamp, $5::jsonb as stable, $6::jsonb as pins,
 				array(select distinct length(prefix) from jsonb_object_keys($6) prefix) as pin_lengths,
 				greatest(1, pg_relation_size('%[1]s') / current_setting('block_size')::float8 / %[4]d) as scale)
-		select (found * scale)::bigint, (due * scale)::bigint from asked, lateral (
+		select (found * scale)::bigint, greatest(0, due * scale - %[5]d * (scale - 1))::bigint from asked, lateral (
 			select count(*) as found, count(*) filter (where %[3]s) as due from %[1]s tablesample system (100 / scale) repeatable (0) where %[2]s) sample`,
-		kind.table, kind.isGarbage, kind.isCollectable, sampledPages),
+		kind.table, kind.isGarbage, kind.isCollectable, sampledPages, sampleNoiseRows),
 		s.cfg.Region, string(region.ExpiryAt(q.Now)), string(region.ExpiryAt(q.Cutoff)), int64(crdt.StampAt(q.Cutoff)), q.Stable, q.Pins).Scan(&all, &collectable)
 	return all, collectable, wrapUnavailable("estimate garbage", err)
 }

@@ -26,10 +26,7 @@ func (c *dataClassStores) liveRowsCTE() string {
 // Ledger returns the counts of this region's writes by outcome, and of the rows that remain from them. Both come from
 // one database snapshot, so that an audit can compare them (I9).
 func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err error) {
-	err = s.withReadTx(ctx, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, enableSeqScan); err != nil {
-			return err
-		}
+	err = s.withAuditTx(ctx, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, "with "+s.classes.liveRowsCTE()+`
 			select l.class, l.origin, committed, coalesce(n, 0) as live, merged, superseded, concurrent, clock_skew, removed, lost
 			  from ledger l left join live using (class, origin)

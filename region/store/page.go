@@ -51,7 +51,7 @@ func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.
 // Read returns the records named by refs, in that order. If they exceed maxBytes, it returns none and sets Page.More.
 // tagQueries selects parts of sets, by their index in refs.
 func (s *Store) Read(ctx context.Context, refs []region.Ref, tagQueries map[int]region.TagQuery, maxBytes int) (region.Page, error) {
-	if len(tagQueries) == 0 {
+	if s.requests.note(); len(tagQueries) == 0 {
 		if p, ok := s.readFromCache(refs, maxBytes); ok {
 			return p, nil
 		}

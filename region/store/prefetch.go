@@ -34,12 +34,16 @@ func (s *Store) Prefetch(ctx context.Context, isBulk bool, accesses func() []sta
 		s.requests.note()
 	}
 	isCold := s.cold.isCold()
-	if !isCold && !s.cold.takeSample() || !s.cache.ReadersEnabled() {
+	if !isCold && !s.cold.takeSample(isBulk) || !s.cache.ReadersEnabled() {
 		return
 	}
 	all := slices.DeleteFunc(accesses(), func(a state.Access) bool { return s.recentAccesses.add(&a, time.Since(s.cold.start)) })
 	if !isCold {
 		n := min(len(all), maxAccessesPerQuery)
+		if !isBulk { // A request does not wait for a sample.
+			go q.wait(s.lifetime, all[:n], true)
+			return
+		}
 		if q.wait(ctx, all[:n], true); !s.cold.isCold() {
 			return
 		}
@@ -77,7 +81,6 @@ func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool)
 // that arrive while all workers are busy share queries.
 type prefetchQueue struct {
 	store *Store
-	slots semaphore // one is held during each query
 
 	mu      sync.Mutex
 	waiting []queuedAccess
@@ -121,7 +124,7 @@ func (q *prefetchQueue) push(accesses []state.Access, call *prefetchCall) bool {
 		return false
 	}
 	for i := range accesses {
-		if q.waiting = append(q.waiting, queuedAccess{&accesses[i], call}); q.workers < cap(q.slots) && (i == 0 || !call.isSample) {
+		if q.waiting = append(q.waiting, queuedAccess{&accesses[i], call}); q.workers < q.store.poolSize/2 && (i == 0 || !call.isSample) {
 			q.workers++
 			go q.work()
 		}
@@ -162,13 +165,13 @@ func (q *prefetchQueue) work() {
 func (q *prefetchQueue) query(some []queuedAccess) error {
 	ctx, cancel := context.WithTimeout(q.store.lifetime, readTimeout)
 	defer cancel()
-	if err := q.slots.acquire(ctx); err != nil {
+	if err := q.store.prefetchSlots.acquire(ctx); err != nil {
 		return err
 	}
-	defer q.slots.release()
+	defer q.store.prefetchSlots.release()
 	accesses := make([]*state.Access, len(some))
 	for i := range some {
 		accesses[i] = some[i].Access
 	}
-	return q.store.prefetch(ctx, accesses, some[0].call.isSample || q.store.cold.takeSample())
+	return q.store.prefetch(ctx, accesses, some[0].call.isSample || q.store.cold.takeSample(q == &q.store.bulkPrefetches))
 }

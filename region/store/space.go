@@ -13,7 +13,7 @@ import (
 // entry is retained.
 func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
 	// Read the logs' ends first. Otherwise an entry appended to an empty log meanwhile would appear to be trimmed.
-	floors, err := readVector(ctx, s.pool, "select origin, stored + 1 from vector")
+	floors, err := readVector(ctx, s.poolForLogs(), "select origin, stored + 1 from vector")
 	if err != nil {
 		return nil, wrapUnavailable("read where the logs end", err)
 	}
@@ -21,7 +21,7 @@ func (s *Store) FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error) {
 	if known.partitionGeneration != found.partitionGeneration {
 		known = &firstSeqCache{}
 	}
-	parts, err := listPartitions(ctx, s.pool, "")
+	parts, err := listPartitions(ctx, s.poolForLogs(), "")
 	if err != nil {
 		return nil, wrapUnavailable("list the logs' partitions", err)
 	}
@@ -58,7 +58,7 @@ type firstSeqCache struct {
 func (s *Store) firstSeq(ctx context.Context, log crdt.Origin, first logPartition, end uint64) (uint64, error) {
 	for _, table := range []string{first.name, first.parentTable} {
 		var seq *uint64
-		if err := s.pool.QueryRow(ctx, "select min(seq) from "+table+" where origin = $1", log.String()).Scan(&seq); err != nil {
+		if err := s.poolForLogs().QueryRow(ctx, "select min(seq) from "+table+" where origin = $1", log.String()).Scan(&seq); err != nil {
 			return 0, err
 		}
 		if seq != nil {

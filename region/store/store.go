@@ -102,7 +102,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
 	s.cache.MaxBytes, s.cold.start, s.requests.start, s.recentAccesses.seed = cfg.CacheBytes, time.Now(), time.Now(), maphash.MakeSeed()
-	s.requestPrefetches, s.bulkPrefetches = prefetchQueue{store: s, slots: make(semaphore, s.poolSize/2)}, prefetchQueue{store: s, slots: s.scanSlots}
+	s.requestPrefetches.store, s.bulkPrefetches.store = s, s
 	s.registerMetrics(cfg.Registerer)
 	s.classes = newDataClassStores(s)
 	s.lastDurable.Store(&lastDurableCommit{sessionClosed: true, superseded: make(chan struct{})})

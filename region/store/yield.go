@@ -17,7 +17,7 @@ const (
 	maxScanPause = 100 * time.Millisecond
 )
 
-// requestClock records when a client last read or wrote a single record.
+// requestClock records when a client last read records by key, or made a small write.
 type requestClock struct {
 	start     time.Time
 	busyUntil atomic.Int64 // in nanoseconds since start

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/trace"
 )
 
@@ -42,17 +43,18 @@ func (w *Writer) DoInBackground(ctx context.Context, ws []region.Write) ([]regio
 // kindOf returns the queue for a client's writes. Handles never wait behind batches, because their leases and
 // reservations are short.
 func kindOf(ws []region.Write) schedule.Kind {
-	rows := 0
-	for i := range ws {
-		if rows += rowsOf(&ws[i]); ws[i].ChangesHandles() {
-			return schedule.Requests
-		}
-	}
-	isSmall := rows <= maxRowsOfSmallBatch || len(ws) == 1 && ws[0].Op != region.AtomicBatch
-	if len(ws) == 0 || isSmall && !ws[0].ContinuesBatch {
+	isSmall := len(ws) == 1 && ws[0].Op != region.AtomicBatch || rowsOfAll(ws) <= maxRowsOfSmallBatch
+	if len(ws) == 0 || isSmall && !ws[0].ContinuesBatch || ws[0].ChangesHandles() {
 		return schedule.Requests
 	}
 	return schedule.Batches
+}
+
+func rowsOfAll(ws []region.Write) (rows int) {
+	for i := range ws {
+		rows += rowsOf(&ws[i])
+	}
+	return rows
 }
 
 // rowsOf estimates the cost of w in rows.
@@ -68,16 +70,20 @@ func rowsOf(w *region.Write) (rows int) {
 }
 
 func (w *Writer) do(ctx context.Context, kind schedule.Kind, ws []region.Write) ([]region.Result, []error) {
-	r := &request{kind: kind, writes: ws, trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
+	r := &request{kind: kind, writes: ws, rows: rowsOfAll(ws), trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
 		return r.results, r.errs
 	}
+	w.preloadTexts(ctx, textsOfWrites(ws)) // A long text takes seconds, which is no sign of overload.
 	if err := w.queues.admit(r); err != nil {
 		r.failRemaining(err)
 		return r.results, r.errs
 	}
 	defer w.queues.release(r)
-	w.prefetchWrites(ctx, r)
+	w.store.Prefetch(ctx, kind != schedule.Requests, func() []state.Access { return state.AccessesOfWrites(ws) })
+	if kind == schedule.Batches && !r.hasBegun() {
+		defer time.AfterFunc(maxQueueTime, r.refuseUnlessBegun).Stop()
+	}
 	w.queues.push(r)
 	select {
 	case <-r.done:

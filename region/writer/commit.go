@@ -80,7 +80,7 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 		stored[log], ordinals[log], sums[log] = p.Stored, p.Ordinal, p.Checksum
 	}
 	waiting := w.pruneUnappliedQueues()
-	missingDeps := w.missingDeps(waiting, stored)
+	missingDeps := w.missingDeps(stored)
 	if missingDeps[head.Origin] > head.Seq || w.highestStoredEpoch() > head.Origin.Epoch {
 		w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
 	}

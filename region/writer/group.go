@@ -42,7 +42,7 @@ func (w *Writer) fillGroup(g *commitGroup) {
 	now := time.Now()
 	for r := w.queues.first(g.kind); r != nil && r.task == nil; r = w.queues.first(g.kind) {
 		if g.kind == schedule.Requests && !r.hasBegun() && w.queues.adaptLimit(r, now) {
-			r.failRemaining(errQueueFull)
+			r.failRemaining(region.ErrOverloaded)
 		}
 		i, ok, more := r.takeNextWrite(g.fits)
 		if ok && i == 0 {

@@ -46,7 +46,7 @@ func (w *Writer) canPiggybackMerge() bool {
 		return false
 	}
 	for origin, p := range w.session.Positions() {
-		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.hasUnreadableEntry {
+		if log := w.unappliedQueueOf(origin); p.Stored > p.Applied+uint64(len(log.entries)) && log.blockedSince.IsZero() && !log.hasUnreadableEntry {
 			return false // Some entries would first have to be read back from the database.
 		}
 	}
@@ -61,7 +61,7 @@ func (w *Writer) canPiggybackMerge() bool {
 // ahead, or the prefetched rows would be evicted before their use. A log that is blocked is stored without a limit.
 func (w *Writer) mayStore(d *delivery) bool {
 	log := w.unappliedQueues[d.entries[0].Origin]
-	return log == nil || log.rows < maxRowsStoredAhead || time.Since(log.lastAppliedAt) > time.Second
+	return log == nil || log.rows < maxRowsStoredAhead || time.Since(log.lastAppliedAt) > blockedLogTimeout
 }
 
 // takeDeliveries moves the queued entries from peers into a batch for the next transaction. It refuses entries that do

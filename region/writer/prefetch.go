@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -14,30 +13,29 @@ import (
 // the maximum size.
 const textPreloadTimeout = 10 * time.Second
 
-// prefetch reads what a transaction will need on the caller's goroutine, so that the writer does not wait for the disk
-// or for a long text. If that fails or times out, the writer reads the rows itself.
-func (w *Writer) prefetch(ctx context.Context, kind schedule.Kind, texts []string, accesses func() []state.Access) {
-	if len(texts) > 0 {
+// preloadTexts reads texts into the cache on the caller's goroutine, so that a long text does not block the writer. If
+// that fails or times out, the writer reads the texts itself.
+func (w *Writer) preloadTexts(ctx context.Context, keys []string) {
+	if len(keys) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, textPreloadTimeout)
 		defer cancel()
-		slices.Sort(texts)
-		_, _ = w.store.PreloadTexts(ctx, slices.Compact(texts)...)
+		slices.Sort(keys)
+		_, _ = w.store.PreloadTexts(ctx, slices.Compact(keys)...)
 	}
-	w.store.Prefetch(ctx, kind != schedule.Requests, accesses)
 }
 
-func (w *Writer) prefetchWrites(ctx context.Context, r *request) {
-	var texts []string
-	for i := range r.writes {
-		for line := range r.writes[i].SingleWrites() {
+func textsOfWrites(writes []region.Write) (keys []string) {
+	for i := range writes {
+		for line := range writes[i].SingleWrites() {
 			if line.Class() == region.Text {
-				texts = append(texts, line.Key)
+				keys = append(keys, line.Key)
 			}
 		}
 	}
-	w.prefetch(ctx, r.kind, texts, func() []state.Access { return state.AccessesOfWrites(r.writes) })
+	return keys
 }
 
+// prefetchEntries reads what entries will need. A few rows go ahead of bulk work, because a client may wait for them.
 func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
 	var texts []string
 	for _, e := range entries {
@@ -47,7 +45,8 @@ func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
 			}
 		}
 	}
-	w.prefetch(ctx, schedule.Merges, texts, func() []state.Access { return state.AccessesOfEntries(entries) })
+	w.preloadTexts(ctx, texts)
+	w.store.Prefetch(ctx, rowsOfEntries(entries...) > maxRowsOfSmallBatch, func() []state.Access { return state.AccessesOfEntries(entries) })
 }
 
 // prefetchInBackground prefetches for the entries of log, which were just read from the inbox. They are not applied

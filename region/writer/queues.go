@@ -1,7 +1,7 @@
 package writer
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -14,29 +14,30 @@ const (
 	// A request is late if it reaches the writer after more than targetQueueTime and lateAfterCommits. Time alone is not
 	// enough, because one slow commit is not an overload.
 	targetQueueTime, lateAfterCommits = time.Second, 4
-	// maxQueueTime is the wait after which a late request is refused in favour of those behind it. Otherwise every request
+	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
 	maxQueueTime = 3 * time.Second
 	// minAdmitted is the number of requests that are admitted even under overload, so that commits stay large.
 	minAdmitted = 256
+	// maxShortRows is the size up to which bulk work does not wait for all longer work of its kind.
+	maxShortRows = 500
 	// maxAdmittedBatches limits the large batches that have not ended.
 	maxAdmittedBatches = 512
 )
-
-var errQueueFull = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
 
 // queues holds the waiting requests of each kind, and limits their number. It is safe for concurrent use.
 type queues struct {
 	maxAdmitted int
 	wake        chan struct{} // tells the writer that the scheduler may decide differently
 
-	mu       sync.Mutex
-	open     bool
-	waiting  [schedule.NumKinds][]*request
-	admitted [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
-	limit    int                    // the current limit of admitted[schedule.Requests]
-	expected int                    // the length of waiting[schedule.Requests] at which the writer is woken
-	commits  [schedule.NumKinds]uint64
+	mu         sync.Mutex
+	open       bool
+	waiting    [schedule.NumKinds][]*request
+	admitted   [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
+	limit      int                    // the current limit of admitted[schedule.Requests]
+	expected   int                    // the length of waiting[schedule.Requests] at which the writer is woken
+	shortFirst [schedule.NumKinds]bool
+	commits    [schedule.NumKinds]uint64
 }
 
 // admit counts r until release is called, or returns why it is refused.
@@ -44,7 +45,7 @@ func (q *queues) admit(r *request) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if n := q.admitted[r.kind]; r.kind == schedule.Requests && n >= q.limit || r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.hasBegun() {
-		return errQueueFull
+		return region.ErrOverloaded
 	}
 	q.admitted[r.kind]++
 	r.admittedAt, r.commitsAtAdmission = time.Now(), q.commits[r.kind]
@@ -78,7 +79,22 @@ func (q *queues) wakeWriter() {
 	}
 }
 
-// first returns the oldest request of a kind, or nil.
+// reorder must be called before each slice of bulk work. Slices alternate between the oldest request and the oldest
+// short one, so that an import does not delay an application's batches.
+func (q *queues) reorder(kind schedule.Kind) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.shortFirst[kind] = !q.shortFirst[kind]
+	rank := func(r *request) int {
+		if q.shortFirst[kind] && r.rows > maxShortRows {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(q.waiting[kind], func(a, b *request) int { return cmp.Or(rank(a)-rank(b), a.admittedAt.Compare(b.admittedAt)) })
+}
+
+// first returns the next request of a kind, or nil.
 func (q *queues) first(kind schedule.Kind) *request {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -88,7 +104,7 @@ func (q *queues) first(kind schedule.Kind) *request {
 	return q.waiting[kind][0]
 }
 
-// pop removes the oldest request of a kind.
+// pop removes the next request of a kind.
 func (q *queues) pop(kind schedule.Kind) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

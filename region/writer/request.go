@@ -16,6 +16,7 @@ import (
 type request struct {
 	kind    schedule.Kind
 	writes  []region.Write
+	rows    int
 	results []region.Result
 	errs    []error
 	task    *task
@@ -36,6 +37,20 @@ func (r *request) hasBegun() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.numWritesStarted > 0 || r.writes[0].ContinuesBatch
+}
+
+// refuseUnlessBegun fails all writes with region.ErrOverloaded, if none has begun.
+func (r *request) refuseUnlessBegun() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.numWritesStarted > 0 {
+		return
+	}
+	for i := range r.errs {
+		r.errs[i] = region.ErrOverloaded
+	}
+	r.callerGaveUp = true
+	close(r.done)
 }
 
 // takeNextWrite dequeues the request's next write if it fits, and returns its index. more is false if none was left.

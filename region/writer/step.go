@@ -58,6 +58,9 @@ func (w *Writer) nextTransaction(now time.Time) (kind schedule.Kind, at time.Tim
 // runTransaction commits the waiting requests, or one slice of another kind of work. A returned error makes the writer
 // reconnect to the database.
 func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now time.Time) (err error) {
+	if kind != schedule.Requests {
+		w.queues.reorder(kind)
+	}
 	if r := w.queues.first(kind); r != nil && r.task != nil {
 		w.queues.pop(kind)
 		return w.runTask(ctx, r)
@@ -90,7 +93,11 @@ func (w *Writer) waitForWork(ctx context.Context, due time.Time) error {
 	if len(w.pendingPins) > 0 && w.nextPinAttemptAt.Before(due) {
 		due = w.nextPinAttemptAt
 	}
-	w.wakeTimer.Reset(time.Until(due))
+	wait := time.Until(due)
+	if len(w.pendingDeliveries) > 0 { // mayStore depends on the time.
+		wait = min(wait, blockedLogTimeout/2)
+	}
+	w.wakeTimer.Reset(wait)
 	defer w.wakeTimer.Stop()
 	select {
 	case <-ctx.Done():

@@ -27,10 +27,10 @@ type task struct {
 // call Transact.
 func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took, nextSlice time.Duration, err error) {
 	r := &request{kind: schedule.Garbage, task: &task{rows: rows, change: change}, done: make(chan struct{}), admittedAt: time.Now()}
-	if rows.IndexChange != nil {
+	if rows.IndexChange != nil && !rows.IndexChange.Build.Done {
 		r.kind = schedule.IndexBuilds
 	}
-	if w.prefetch(ctx, r.kind, nil, rows.Accesses); ctx.Err() != nil {
+	if w.store.Prefetch(ctx, true, rows.Accesses); ctx.Err() != nil {
 		return 0, 0, ctx.Err()
 	}
 	w.queues.push(r)

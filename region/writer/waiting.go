@@ -14,6 +14,8 @@ import (
 const (
 	// maxRowsStoredAhead is the number of unapplied rows of a log from which further deliveries wait.
 	maxRowsStoredAhead = 500
+	// blockedLogTimeout is the time without progress after which deliveries of a log no longer wait.
+	blockedLogTimeout = 200 * time.Millisecond
 	// maxQueuedRows limits the unapplied rows of a log in memory. Later ones are prefetched again when they are read back.
 	maxQueuedRows = 4000
 	// inboxPageBytes is how much of a log is read back from the inbox at once.
@@ -27,6 +29,7 @@ type unappliedQueue struct {
 	entries            []*region.Entry
 	payloadBytes       int
 	rows               int
+	lastDeps           crdt.Vector // the dependencies of the last stored entry, which may be only in the inbox
 	isPrefetching      atomic.Bool
 	lastAppliedAt      time.Time
 	lastAddedAt        time.Time // when the last entry was added
@@ -51,6 +54,7 @@ func (l *unappliedQueue) add(e *region.Entry) {
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
 func (w *Writer) queueUnappliedEntry(e *region.Entry, p region.LogProgress) {
 	log := w.unappliedQueueOf(e.Origin)
+	log.lastDeps = e.Deps
 	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog && log.rows < maxQueuedRows || len(log.entries) == 0) {
 		log.add(e)
 	}
@@ -73,6 +77,12 @@ func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
 		}
 		w.prefetchInBackground(log)
+		if log.lastDeps == nil && len(log.entries) > 0 {
+			log.lastDeps = log.entries[len(log.entries)-1].Deps
+			if last, found, _ := w.session.ReadLogEntry(ctx, origin, p.Stored); found { // An unreadable entry is reported when its turn comes.
+				log.lastDeps = last.Deps
+			}
+		}
 	}
 	return nil
 }
@@ -189,13 +199,15 @@ func firstMissingDep(requiredDeps, applied crdt.Vector) (region.Position, bool) 
 	return region.Position{}, false
 }
 
-// missingDeps returns the dependencies of blocked entries that are not stored here. They are reported to the peers,
+// missingDeps returns the dependencies of unapplied entries that are not stored here. They are reported to the peers,
 // because a region that has lost those entries in a rollback must learn not to reuse their sequence numbers (I14).
-func (w *Writer) missingDeps(waiting map[crdt.Origin]position.BlockedEntry, stored crdt.Vector) crdt.Vector {
+func (w *Writer) missingDeps(stored crdt.Vector) crdt.Vector {
 	missingDeps := crdt.Vector{}
-	for origin := range waiting {
-		entries := w.unappliedQueues[origin].entries
-		for o, seq := range entries[len(entries)-1].Deps { // The last entry suffices, because dependencies only grow along a log.
+	for origin, log := range w.unappliedQueues {
+		if stored[origin] == w.applied[origin] {
+			continue
+		}
+		for o, seq := range log.lastDeps { // The last entry suffices, because dependencies only grow along a log.
 			if seq > stored[o] {
 				missingDeps[o] = max(missingDeps[o], seq)
 			}

@@ -1,0 +1,39 @@
+package gc
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/region/schedule"
+)
+
+// Each job sees a page of 500 items, while its garbage changes by 1,000 items a second.
+func TestBacklog_IsWholeAndGrowsOnlyByWhatCanBeCollected(t *testing.T) {
+	for name, c := range map[string]struct {
+		step                 Progress
+		perSecond            int
+		wantSize, wantGrowth int
+	}{
+		"falling behind": {Progress{Backlog: 500, HasMoreSteps: true, changedRows: 500}, 1000, 120_000, 9000},
+		"catching up":    {Progress{Backlog: 500, HasMoreSteps: true, changedRows: 500}, -1000, 80_000, 0},
+		"blocked":        {Progress{Backlog: 500, WaitsFor: "region ap"}, 1000, 0, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			start, collector := time.Now(), New(Config{})
+			size := func() int { return 100_000 + c.perSecond*int(time.Since(start).Seconds()) }
+			go collector.scheduler.run(t.Context(), []Job{{
+				Interval: time.Second,
+				Step:     func(ctx context.Context) (Progress, error) { poll.Sleep(ctx, 10*time.Millisecond); return c.step, nil },
+				Estimate: func(context.Context) (all, collectable int, err error) { return size(), size(), nil },
+			}})
+			time.Sleep(20500 * time.Millisecond)
+			near := func(a, b int) bool { return max(a-b, b-a) <= 2000 }
+			if got, shown := collector.Backlog(schedule.Garbage), collector.Status()[0].Backlog; !near(shown, size()) || !near(got.Size, c.wantSize) || !near(got.Growth, c.wantGrowth) {
+				t.Errorf("%s: the status shows %d of %d items, and the writer learns %+v", name, shown, size(), got)
+			}
+		})
+	}
+}

@@ -1,0 +1,91 @@
+package writer_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/schedule"
+	"github.com/pangea-db/pangea/region/writer"
+)
+
+func increments(n int) []region.Write { return slices.Repeat([]region.Write{incr("a")}, n) }
+
+// slowSlices makes a batch of 1,000 writes take a second.
+func slowSlices(c *writer.Config) {
+	c.MaxRowsPerSlice, c.MinGroupCommitInterval = 20, 20*time.Millisecond
+}
+
+func TestDoAll_ACommitHasEntriesThatFitIntoSlices(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, func(c *writer.Config) { c.RowsPerEntry = 10 })
+	r.write(t)
+	atomic := region.Write{Op: region.AtomicBatch, BatchWrites: increments(25)}
+	fatal(t, doWrites(t.Context(), r, slices.Concat(increments(15), []region.Write{atomic}, increments(3))))
+	records, err := r.store.ReadLog(t.Context(), r.tracker.Local().Origin, 1, 1<<20)
+	fatal(t, err)
+	var sizes []int
+	previous := &region.Entry{FirstOrdinal: 1}
+	for _, record := range records {
+		e, err := region.Decode(record.Payload)
+		fatal(t, err)
+		if !e.ExtendsChecksumChain(previous.Checksum) || e.FirstOrdinal != previous.LastOrdinal()+1 || e.Deps[e.Origin] != previous.Seq {
+			t.Errorf("entry %d does not continue the log", e.Seq)
+		}
+		sizes, previous = append(sizes, len(e.Events)), e
+	}
+	if n := number(t, r.sql(t), "select count(distinct xmin::text) from entry where seq > 1"); n != 1 || !slices.Equal(sizes, []int{1, 10, 30, 3}) {
+		t.Errorf("the log has entries of %v events, and the batch took %d transactions", sizes, n)
+	}
+}
+
+func TestDoAll_ALargeBatchYieldsAndKeepsItsOrder(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, slowSlices)
+	r.write(t)
+	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond) // The batch has begun by then, and goes on.
+	defer cancel()
+	var single region.Result
+	var other sync.WaitGroup
+	other.Go(func() {
+		<-ctx.Done()
+		single, _ = r.writer.Do(t.Context(), incr("b"))
+	})
+	results, errs := r.writer.DoAll(ctx, increments(2000))
+	other.Wait()
+	for i := range results {
+		if errs[i] != nil || results[i].Value != fmt.Sprint(i+2) {
+			t.Fatalf("write %d returned %q, %v", i, results[i].Value, errs[i])
+		}
+	}
+	if first, last := results[0].Position.Seq, results[1999].Position.Seq; single.Position.Seq < first || single.Position.Seq > last {
+		t.Errorf("the single write is in entry %d, and the batch in %d to %d", single.Position.Seq, first, last)
+	}
+	if status := r.writer.Status()[schedule.Batches]; status.Share <= 0 {
+		t.Errorf("the status of batches is %+v", status)
+	}
+}
+
+// The first batch takes 4.5 s. A short one overtakes it, and a long one is refused without an effect.
+func TestDoAll_BatchesBehindALongOne(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, slowSlices)
+	r.write(t)
+	first := make(chan error)
+	go func() { first <- doWrites(t.Context(), r, increments(4500)) }()
+	for r.tracker.Local().Head.Seq == 1 {
+		<-r.writer.Commits()
+	}
+	fatal(t, doWrites(t.Context(), r, increments(100)))
+	_, errs := r.writer.DoAll(t.Context(), increments(1000))
+	fatal(t, <-first)
+	r.write(t)
+	if n := number(t, r.sql(t), "select value from counter_value where key = 'a'"); n != 4602 || !errors.Is(errs[0], region.ErrOverloaded) {
+		t.Errorf("the counter is %d, and the last batch got %v", n, errs[0])
+	}
+}
