@@ -26,7 +26,7 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 	c.collectStorageUsage(gauge)
 	for _, job := range c.node.gc.Status() {
 		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
-		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
+		gauge("gc_backlog", "Items that a job of the garbage collector has yet to delete. Large numbers are estimates.", float64(job.Backlog), task)
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.BacklogAgeSeconds, task)
 		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", metric.Bool(job.WaitsFor != ""), task)
 	}

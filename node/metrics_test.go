@@ -32,6 +32,8 @@ func TestRegion_MetricsAreCleanAndComplete(t *testing.T) {
 	for _, want := range []string{
 		`pangea_request_seconds_bucket{class="counter",kind="write"`, `pangea_request_seconds_bucket{class="counter",kind="read"`,
 		`pangea_writer_cycle_seconds_bucket{kind="local"`, `pangea_writer_cycle_size_bucket{kind="merge"`,
+		`pangea_writer_busy_seconds_total{kind="requests"}`, `pangea_writer_queue_seconds_bucket{kind="merges"`, `pangea_writer_backlog{kind="garbage"}`,
+		`pangea_cache_hits_total `, `pangea_cache_misses_total `, `pangea_cache_bytes `, `pangea_prefetches_total{result="dropped"}`, `pangea_data_cold `,
 		`pangea_lag_entries{origin="eu"}`, `pangea_lag_writes{origin="eu"}`, `pangea_lag_seconds{origin="eu"}`, `pangea_lag_seconds_left{origin="eu"}`,
 		`pangea_visibility_lag_seconds_count{origin=`, `pangea_verdicts_total{class="profile",verdict="concurrent"}`,
 		`pangea_applier_consumer_pending{peer="eu"}`, `pangea_applier_duplicates_total{peer="eu"}`, `pangea_applier_gaps_total{peer="eu"}`,

@@ -3,6 +3,7 @@ package console
 import (
 	"io"
 	"math"
+	"strings"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
@@ -17,6 +18,8 @@ type metricsSample struct {
 	committedWrites           float64          // the number of committed client writes
 	failedRequests            float64          // the number of 5xx responses
 	lostWrites                float64          // the number of the region's own writes that lost a conflict
+	cacheHits, cacheMisses    float64
+	dataIsCold                bool
 }
 
 // The names of the Prometheus metrics that the console scrapes from each region.
@@ -26,10 +29,16 @@ const (
 	committedEventsMetric  = "pangea_committed_events_total"
 	conflictVerdictsMetric = "pangea_verdicts_total"
 	lostRecordsMetric      = "pangea_lost_records_total"
+	cacheHitsMetric        = "pangea_cache_hits_total"
+	cacheMissesMetric      = "pangea_cache_misses_total"
+	dataColdMetric         = "pangea_data_cold"
 )
 
 // metricsScrapePath requests only the metrics that a sample needs.
-const metricsScrapePath = "/metrics?name[]=" + requestSecondsMetric + "&name[]=" + requestsTotalMetric + "&name[]=" + committedEventsMetric + "&name[]=" + conflictVerdictsMetric + "&name[]=" + lostRecordsMetric
+var metricsScrapePath = "/metrics?name[]=" + strings.Join([]string{
+	requestSecondsMetric, requestsTotalMetric, committedEventsMetric, conflictVerdictsMetric, lostRecordsMetric,
+	cacheHitsMetric, cacheMissesMetric, dataColdMetric,
+}, "&name[]=")
 
 // parseMetricsSample parses the output of a region's /metrics, and stamps the sample with the given time.
 func parseMetricsSample(at time.Time, text io.Reader) (metricsSample, error) {
@@ -53,6 +62,10 @@ func parseMetricsSample(at time.Time, text io.Reader) (metricsSample, error) {
 		v := scrape.Label(m, "verdict")
 		return v == "concurrent" || v == "clock-skew"
 	})
+	s.cacheHits, s.cacheMisses = metrics.Sum(cacheHitsMetric, nil), metrics.Sum(cacheMissesMetric, nil)
+	for _, m := range metrics[dataColdMetric].GetMetric() {
+		s.dataIsCold = m.GetGauge().GetValue() > 0
+	}
 	return s, nil
 }
 
@@ -74,8 +87,8 @@ func (s *metricsSampleWindow) add(now metricsSample, window time.Duration) {
 	}
 }
 
-// fillTrafficStats sets the region's request rates and latency quantiles from the difference between the first and the
-// last sample.
+// fillTrafficStats sets the region's request rates, latency quantiles and cache figures from the first and the last
+// sample.
 func (s metricsSampleWindow) fillTrafficStats(r *Region) {
 	if len(s) < 2 {
 		return
@@ -87,6 +100,16 @@ func (s metricsSampleWindow) fillTrafficStats(r *Region) {
 	r.Reads = TrafficStats{Rate: rate(0, float64(reads.Count())), P50: nilIfNaN(reads.Quantile(.5)), P99: nilIfNaN(reads.Quantile(.99))}
 	r.Writes = TrafficStats{Rate: rate(first.committedWrites, last.committedWrites), P50: nilIfNaN(writes.Quantile(.5)), P99: nilIfNaN(writes.Quantile(.99))}
 	r.FailuresPerSecond, r.ConflictsPerSecond = rate(first.failedRequests, last.failedRequests), rate(first.lostWrites, last.lostWrites)
+	r.CacheHitRate, r.DataIsCold = cacheHitRate(first, last), last.dataIsCold
+}
+
+// cacheHitRate returns the share of hits between two samples, or nil if there was no lookup or a counter was reset.
+func cacheHitRate(first, last metricsSample) *float64 {
+	hits, misses := last.cacheHits-first.cacheHits, last.cacheMisses-first.cacheMisses
+	if hits < 0 || misses < 0 {
+		return nil
+	}
+	return nilIfNaN(hits / (hits + misses))
 }
 
 // nilIfNaN returns a pointer to v, or nil for NaN, which JSON cannot represent.

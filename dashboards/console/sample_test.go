@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +40,44 @@ func TestSamples_AreNotAveragedOverAGap(t *testing.T) {
 			t.Errorf("case %d: got %v, want %v", i, show(got), show(c.want))
 		}
 	}
+}
+
+func TestSamples_GiveTheCacheHitRateOfTheWindow(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, last string
+		wantRate    any
+		wantCold    bool
+	}{
+		"hits and misses": {cacheMetrics(100, 100, 1), cacheMetrics(130, 110, 0), 0.75, false},
+		"only misses":     {cacheMetrics(100, 100, 0), cacheMetrics(100, 110, 1), 0.0, true},
+		"no lookups":      {cacheMetrics(100, 100, 0), cacheMetrics(100, 100, 0), "unknown", false},
+		"a restart":       {cacheMetrics(100, 0, 0), cacheMetrics(0, 100, 0), "unknown", false},
+		"an older build":  {"", "", "unknown", false},
+	} {
+		var window metricsSampleWindow
+		for second, text := range []string{c.first, c.last} {
+			sample, err := parseMetricsSample(time.Unix(int64(second), 0), strings.NewReader(text))
+			if err != nil {
+				t.Fatal(err)
+			}
+			window.add(sample, 5*time.Second)
+		}
+		var r Region
+		window.fillTrafficStats(&r)
+		if got := show(r.CacheHitRate); got != c.wantRate || r.DataIsCold != c.wantCold {
+			t.Errorf("%s: got rate %v and cold %v, want %v and %v", name, got, r.DataIsCold, c.wantRate, c.wantCold)
+		}
+	}
+}
+
+func cacheMetrics(hits, misses, cold int) string {
+	return fmt.Sprintf(`# TYPE pangea_cache_hits_total counter
+pangea_cache_hits_total %d
+# TYPE pangea_cache_misses_total counter
+pangea_cache_misses_total %d
+# TYPE pangea_data_cold gauge
+pangea_data_cold %d
+`, hits, misses, cold)
 }
 
 func show(v *float64) any {

@@ -55,6 +55,9 @@ type Region struct {
 	Writes             TrafficStats          `json:"writes"`
 	FailuresPerSecond  *float64              `json:"failed_per_second"`    // the rate of 5xx responses
 	ConflictsPerSecond *float64              `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
+	Work               []region.WorkStatus   `json:"writer,omitempty"`     // the writer's load by kind of work; older builds do not report it
+	CacheHitRate       *float64              `json:"cache_hit_rate"`       // from 0 to 1, over Config.MetricsWindow; nil without lookups
+	DataIsCold         bool                  `json:"data_cold"`            // the database's reads wait for the disk
 }
 
 // PeerStatus is one region's view of another region.

@@ -4116,6 +4116,7 @@ components:
         guards_off: {type: array, description: What an experiment has switched off., items: {type: string}}
         space: {type: array, description: What grows., items: {$ref: '#/components/schemas/Space'}}
         indexes: {type: array, items: {$ref: '#/components/schemas/IndexStatus'}, description: The secondary indexes. It is omitted if there are none.}
+        writer: {type: array, items: {$ref: '#/components/schemas/Work'}, description: The writer's load by kind of work. Older builds omit it.}
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
@@ -4236,13 +4237,23 @@ components:
         blocked_by: {type: string, description: 'The region for which the data is retained, or empty.'}
         growth_per_second: {type: number}
         runs_out_seconds: {type: number, description: 'The estimated time until the limit is reached, or -1 if never.'}
+    Work:
+      type: object
+      description: The load that one kind of work has put on the writer in the last second.
+      additionalProperties: false
+      required: [kind, share, queue_seconds, backlog]
+      properties:
+        kind: {type: string, enum: [requests, batches, merges, garbage, index_builds], description: Single writes and small batches are requests.}
+        share: {type: number, minimum: 0, maximum: 1, description: The part of the writer's time.}
+        queue_seconds: {type: number, description: 'The mean wait for a first transaction, including the prefetch.'}
+        backlog: {type: integer, description: 'The estimated writes or rows that remain, without garbage that cannot be collected yet.'}
     Job:
       type: object
       additionalProperties: false
       required: [name, backlog, oldest_seconds]
       properties:
         name: {type: string, description: 'Such as expired or tombstones.'}
-        backlog: {type: integer, description: Items that the job has found and not deleted. There may be more.}
+        backlog: {type: integer, description: The items that remain. Large numbers are estimates.}
         oldest_seconds: {type: number, description: For how long the oldest of them has been garbage. It is 0 if there is none.}
         waits_for: {type: string, description: 'What keeps the job from deleting them, in words.'}
     Seed:
@@ -4381,7 +4392,7 @@ components:
     ConsoleRegion:
       type: object
       additionalProperties: false
-      required: [name, ready, isolated, version_vector, peers, reads, writes, failed_per_second, conflicts_per_second]
+      required: [name, ready, isolated, version_vector, peers, reads, writes, failed_per_second, conflicts_per_second, cache_hit_rate, data_cold]
       properties:
         name: {$ref: '#/components/schemas/Region'}
         error: {type: string, description: 'Why the region''s status is unavailable.'}
@@ -4396,6 +4407,9 @@ components:
         writes: {$ref: '#/components/schemas/ConsoleTraffic'}
         failed_per_second: {type: [number, 'null'], description: Responses with status 5xx.}
         conflicts_per_second: {type: [number, 'null'], description: The region's own writes that were lost.}
+        writer: {type: array, items: {$ref: '#/components/schemas/Work'}, description: The writer's load by kind of work. Older builds omit it.}
+        cache_hit_rate: {type: [number, 'null'], description: 'The share of lookups that the row cache has answered, from 0 to 1. It is null without lookups.'}
+        data_cold: {type: boolean, description: Whether the database's reads wait for the disk.}
         indexes: {type: array, items: {$ref: '#/components/schemas/IndexStatus'}}
         problems: {type: array, items: {$ref: '#/components/schemas/StatusProblem'}}
     ConsolePeer:

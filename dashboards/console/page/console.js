@@ -4,6 +4,7 @@ import { joinNames, clock } from './format.js'
 import { Picture, stateOf } from './map.js'
 import { Links } from './links.js'
 import { Regions } from './regions.js'
+import { Writers } from './writers.js'
 import { Events } from './events.js'
 import { Agreement, compared } from './agreement.js'
 import { Conflicts } from './conflicts.js'
@@ -30,7 +31,7 @@ function layOut(world) {
   const faults = world.faults ? new Faults() : null, records = new Records(world), open = (kind, key) => records.open(kind, key)
   if (operates && world.faults && world.load && world.regions.length > 2) state.tour = new Tour(world, open)
   watchAccounts(world)
-  return [new Picture(world), new Links(world, faults), new Regions(world, faults), new Note(world, faults), records,
+  return [new Picture(world), new Links(world, faults), new Regions(world, faults), new Writers(world), new Note(world, faults), records,
     new Events(), new Agreement(world), new Conflicts(world, open), new Charts(world, find('#charts .grid'), find('#span')),
     ...operates && world.load ? [new Load()] : []]
 }

@@ -12,6 +12,9 @@ export const count = n => n == null ? dash : n < 10000 ? whole.format(n) : short
 /** @param {number | null} n */
 export const rate = n => n == null ? dash : n > 0 && n < 10 ? n.toFixed(1) : count(n)
 
+/** @param {number | null} share from 0 to 1 */
+export const percent = share => share == null ? dash : `${Math.round(100 * share)}%`
+
 /** @param {number | null} s */
 export function milliseconds(s) {
   if (s == null) return dash
