@@ -24,8 +24,9 @@ func setLimits(cfg *node.Config, connections int, cacheSize string) error {
 		return nil
 	}
 	bytes, err := humanize.ParseBytes(strings.TrimSpace(cacheSize))
-	if err != nil || bytes < minCacheBytes || bytes > maxCacheBytes {
-		return fmt.Errorf("-cache-size is %q: give a size from 1MB to 1TiB with its unit, such as 256MiB", cacheSize)
+	hasComma := strings.Contains(cacheSize, ",") // ParseBytes reads 1,5GB as 15GB.
+	if err != nil || hasComma || bytes < minCacheBytes || bytes > maxCacheBytes {
+		return fmt.Errorf("-cache-size is %q: give a size from 1MB to 1TiB with its unit, such as 256MiB or 1.5GB", cacheSize)
 	}
 	cfg.CacheBytes = int(bytes)
 	return nil
