@@ -8,12 +8,14 @@
 //	logs, idempotency_keys, conflicts         data past its retention period                logs.go, retention.go
 //	obsolete_indexes                          secondary indexes that are stale or removed   indexes.go
 //
-// The jobs index_builds and expired_entries delete nothing, but share the same budget of the writer's time.
+// The jobs index_builds and expired_entries delete nothing, but run in the same way.
 // Package eraser adds two jobs.
 // One scheduler runs them all (scheduler.go).
 //
 // A job works in steps, each of which reads and changes a bounded number of rows. It searches on the readers' connections.
 // It changes replicated tables through the writer, by an ordinary write or by a short transaction (transact.go).
+// The writer runs both in slices between requests (package schedule), and gives them more time while the backlog of
+// collectable garbage grows (backlog.go).
 // The jobs that use the writer stop when its session ends. They restart with the next session, because the database may have been
 // restored in between.
 //
