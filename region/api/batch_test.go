@@ -36,7 +36,7 @@ func TestAPI_BatchThatBreaksOff(t *testing.T) {
 		if responses, err := io.ReadAll(resp.Body); err == nil || bytes.Count(responses, []byte("\n")) != 1000 {
 			t.Errorf("got %d lines, %v, want 1000 and a broken connection", bytes.Count(responses, []byte("\n")), err)
 		}
-		resp, response := ask(t, base, "POST /batch", large(good))
+		resp, response := ask(t, base, "POST /batch", padded(good))
 		want(t, resp, response, 200, "")
 	}
 	if n := strings.Count(said.String(), "response aborted"); n != times {
@@ -104,7 +104,7 @@ func TestAPI_BatchesTakeTurns(t *testing.T) {
 		body, problem string
 		status        int
 	}{{"", "malformed", 400}, {good, "", 200}, {sick, "unknown-outcome", 504}, {strings.Repeat(good+"\n", 3000), "", 200}, {good, "", 200}} {
-		resp, body := ask(t, base, "POST /batch", large(c.body))
+		resp, body := ask(t, base, "POST /batch", padded(c.body))
 		want(t, resp, body, c.status, c.problem)
 	}
 }
@@ -117,11 +117,11 @@ func TestAPI_TooManyBatches(t *testing.T) {
 	const good = `{"op":"counter.incr","key":"a"}`
 	ended := make(chan error)
 	go func() {
-		_, _, err := try(t.Context(), base, "POST /batch", large(good))
+		_, _, err := try(t.Context(), base, "POST /batch", padded(good))
 		ended <- err
 	}()
 	<-m.begun
-	resp, body := ask(t, base, "POST /batch", large(good))
+	resp, body := ask(t, base, "POST /batch", padded(good))
 	want(t, resp, body, 503, "busy")
 	go func() {
 		<-m.begun
@@ -144,12 +144,12 @@ func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
 	if _, err := reader.Responses.Peek(1); err != nil { // and nothing more of 20 MB
 		t.Fatal(err)
 	}
-	resp, response := ask(t, base, "POST /batch", large(`{"op":"counter.incr","key":"a"}`))
+	resp, response := ask(t, base, "POST /batch", padded(`{"op":"counter.incr","key":"a"}`))
 	want(t, resp, response, 200, "")
 }
 
-// large pads a batch, so that it needs a slot.
-func large(batch string) string { return batch + strings.Repeat(" ", 5000) }
+// padded lengthens a batch, so that it needs a slot.
+func padded(batch string) string { return batch + strings.Repeat(" ", 5000) }
 
 const maxLines = 100_000 // of a batch
 

@@ -34,6 +34,10 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 // Rows returns how many rows the next transaction of the bulk work k should have.
 func (s *Scheduler) Rows(k Kind, now time.Time) int { return s.rowCosts[k].Rows(s.Slice(k, now)) }
 
+// SmallMergeRows returns the size up to which a merge may join a commit of requests. It grows with those commits, so that
+// it covers what peers write under the same load.
+func (s *Scheduler) SmallMergeRows() int { return min(100+4*s.last[Requests].ExpectedRequests, 500) }
+
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {
 	return float64(s.Backlogs[k].Growth) / growthPerPressure

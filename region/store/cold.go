@@ -87,6 +87,9 @@ func (w *Session) checkPageCounters(ctx context.Context) error {
 	return wrapUnavailable("read the page counters", err)
 }
 
+// IsCold reports whether reads have lately waited for the disk, so that Prefetch is in effect.
+func (s *Store) IsCold() bool { return s.cold.isCold() }
+
 // sendReads runs the queries of b on a connection of the pool, as a sample for the coldDetector if isSample is true.
 func (s *Store) sendReads(ctx context.Context, b *pgx.Batch, isSample bool) error {
 	if isSample {

@@ -8,7 +8,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
-	"github.com/pangea-db/pangea/region/trace"
 )
 
 const (
@@ -70,40 +69,53 @@ func rowsOf(w *region.Write) (rows int) {
 }
 
 func (w *Writer) do(ctx context.Context, kind schedule.Kind, ws []region.Write) ([]region.Result, []error) {
-	r := &request{kind: kind, writes: ws, rows: rowsOfAll(ws), trace: trace.FromContext(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
-		return r.results, r.errs
+		return nil, nil
 	}
 	w.preloadTexts(ctx, textsOfWrites(ws)) // A long text takes seconds, which is no sign of overload.
+	if kind != schedule.Requests && len(ws) > writesPerPart && w.store.IsCold() {
+		return w.doInParts(ctx, kind, ws)
+	}
+	return w.serve(ctx, newRequest(ctx, kind, ws, ws[0].ContinuesBatch))
+}
+
+// serve takes r through admission, prefetch and its queue, and waits for its results.
+func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []error) {
 	if err := w.queues.admit(r); err != nil {
 		r.failRemaining(err)
 		return r.results, r.errs
 	}
 	defer w.queues.release(r)
-	w.store.Prefetch(ctx, kind != schedule.Requests, func() []state.Access { return state.AccessesOfWrites(ws) })
-	if kind == schedule.Batches && !r.hasBegun() {
+	if r.kind == schedule.Batches && !r.continues {
 		defer time.AfterFunc(maxQueueTime, r.refuseUnlessBegun).Stop()
 	}
+	if n := int64(min(len(r.writes), writesPerPart)); w.store.IsCold() && w.windows[r.kind].writes.Acquire(ctx, n) == nil {
+		defer w.windows[r.kind].writes.Release(n)
+	}
+	prefetching := ctx
+	if r.continues {
+		prefetching = context.WithoutCancel(ctx)
+	}
+	w.store.Prefetch(prefetching, r.kind != schedule.Requests, func() []state.Access { return state.AccessesOfWrites(r.writes) })
 	w.queues.push(r)
 	select {
 	case <-r.done:
 		return r.results, r.errs
 	case <-ctx.Done():
 	}
-	if kind == schedule.Batches && errors.Is(ctx.Err(), context.DeadlineExceeded) && r.hasBegun() {
+	if r.kind == schedule.Batches && errors.Is(ctx.Err(), context.DeadlineExceeded) && r.hasBegun() {
 		w.waitWhileBatchesProgress(r)
 	}
 	return r.abandon(ctx.Err())
 }
 
-// waitWhileBatchesProgress waits until r is done, or no slice of any batch is committed for batchStallTimeout.
+// waitWhileBatchesProgress waits until r is done, or no slice of any batch was committed for batchStallTimeout.
 func (w *Writer) waitWhileBatchesProgress(r *request) {
-	for seen := r.commitsAtAdmission; w.queues.commitCount(r.kind) > seen; {
-		seen = w.queues.commitCount(r.kind)
+	for w.queues.sinceLastCommit(r.kind) < batchStallTimeout {
 		select {
 		case <-r.done:
 			return
-		case <-time.After(batchStallTimeout):
+		case <-time.After(time.Second):
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (w *Writer) appendWrites(ctx context.Context, g *commitGroup) error {
 	}
 	if g.kind == schedule.Requests && w.canPiggybackMerge() {
 		g.piggybackedMerge = w.takeDeliveries()
-		g.piggybackedMerge.toApply = w.selectEntriesToApply(min(maxPiggybackedRows, w.cfg.MaxRowsPerSlice))
+		g.piggybackedMerge.toApply = w.selectEntriesToApply(min(w.scheduler.SmallMergeRows(), w.cfg.MaxRowsPerSlice))
 	}
 	return w.appendGroup(ctx, g)
 }
@@ -108,7 +108,7 @@ func (w *Writer) retryWritesAndMergeSeparately(ctx context.Context, g *commitGro
 	with := g.piggybackedMerge
 	g.piggybackedMerge = mergeBatch{}
 	if !store.IsLockTimeout(err) && !store.IsDiskFull(err) {
-		err = w.commitMerge(ctx, &with, maxPiggybackedRows)
+		err = w.commitMerge(ctx, &with, w.scheduler.SmallMergeRows())
 	}
 	if err := w.finishMerge(ctx, with, err); err != nil {
 		g.fail(store.WrapAsNothingWritten(err))

@@ -69,6 +69,17 @@ func (w *Writer) setAcceptsDeliveries(accept bool) {
 // After an error, any prefix of entries may be stored. The error wraps ErrGap if earlier entries are missing, and
 // region.ErrFork if a different history is stored (I14).
 func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
+	if n := w.firstPartOf(entries); n < len(entries) {
+		defer w.tracker.BeginDelivery()() // The tracker must not take the gap between two parts for the end.
+		if err := w.deliver(ctx, entries[:n]); err != nil {
+			return err
+		}
+		return w.Deliver(ctx, entries[n:])
+	}
+	return w.deliver(ctx, entries)
+}
+
+func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
 	d := &delivery{entries: entries, rows: rowsOfEntries(entries...), receivedAt: time.Now(), done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
 	w.prefetchEntries(ctx, entries)
 	select {

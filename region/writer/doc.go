@@ -20,7 +20,7 @@
 // # Guarantees
 //
 //   - I1: a write is acknowledged after its commit.
-//   - I5: an entry is stored, applied and counted in the position in one transaction, exactly once and in order.
+//   - I5: an entry is applied whole, in the transaction that counts it in the position, exactly once and in order.
 //   - I6: an entry is applied after its dependencies. Until then it waits in the inbox.
 //   - I11: a key prefix is pinned to this region only once no other region can have such keys. No peer acknowledges a
 //     write to a pinned key (pins.go).
@@ -28,7 +28,7 @@
 //     (recover.go).
 //   - I12: every transaction increments the commit count in log_head, and fails if another process has changed it.
 //   - A single write waits for one slice of other work at most. Package schedule chooses each transaction and its size.
-//   - Cold rows are read before their write or entry is queued (prefetch.go).
+//   - Cold rows are read before their write or entry is queued (prefetch.go, window.go).
 //
 // # Failure handling
 //

@@ -37,9 +37,6 @@ func (w *Writer) hasEntriesToMerge() bool {
 	return w.acceptsDeliveries && (slices.ContainsFunc(w.pendingDeliveries, w.mayStore) || w.mayHaveEntriesToApply)
 }
 
-// maxPiggybackedRows bounds the remote rows that are merged in a transaction of local writes. That many take about 3 ms.
-const maxPiggybackedRows = 200
-
 // canPiggybackMerge reports whether the pending merge is small enough to share a transaction with local writes.
 func (w *Writer) canPiggybackMerge() bool {
 	if !w.hasEntriesToMerge() || w.lastMergeHitLimit || w.mergePauseReason != "" || !w.disk.fullSince.IsZero() {
@@ -54,7 +51,7 @@ func (w *Writer) canPiggybackMerge() bool {
 	for _, d := range w.pendingDeliveries {
 		n += d.rows
 	}
-	return n <= maxPiggybackedRows
+	return n <= w.scheduler.SmallMergeRows()
 }
 
 // mayStore reports whether the next merge should store d. While a log is being applied, storing must not run far

@@ -30,21 +30,22 @@ type queues struct {
 	maxAdmitted int
 	wake        chan struct{} // tells the writer that the scheduler may decide differently
 
-	mu         sync.Mutex
-	open       bool
-	waiting    [schedule.NumKinds][]*request
-	admitted   [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
-	limit      int                    // the current limit of admitted[schedule.Requests]
-	expected   int                    // the length of waiting[schedule.Requests] at which the writer is woken
-	shortFirst [schedule.NumKinds]bool
-	commits    [schedule.NumKinds]uint64
+	mu          sync.Mutex
+	open        bool
+	waiting     [schedule.NumKinds][]*request
+	admitted    [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
+	limit       int                    // the current limit of admitted[schedule.Requests]
+	expected    int                    // the length of waiting[schedule.Requests] at which the writer is woken
+	shortFirst  [schedule.NumKinds]bool
+	commits     [schedule.NumKinds]uint64
+	committedAt [schedule.NumKinds]time.Time
 }
 
 // admit counts r until release is called, or returns why it is refused.
 func (q *queues) admit(r *request) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if n := q.admitted[r.kind]; r.kind == schedule.Requests && n >= q.limit || r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.hasBegun() {
+	if n := q.admitted[r.kind]; r.kind == schedule.Requests && n >= q.limit || r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.continues {
 		return region.ErrOverloaded
 	}
 	q.admitted[r.kind]++
@@ -136,16 +137,17 @@ func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 func (q *queues) countCommit(kind schedule.Kind, served int) (expected int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	q.committedAt[kind] = time.Now()
 	if q.commits[kind]++; kind == schedule.Requests {
 		q.expected = len(q.waiting[kind]) + served
 	}
 	return q.expected
 }
 
-func (q *queues) commitCount(kind schedule.Kind) uint64 {
+func (q *queues) sinceLastCommit(kind schedule.Kind) time.Duration {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.commits[kind]
+	return time.Since(q.committedAt[kind])
 }
 
 func (q *queues) lengths() (n [schedule.NumKinds]int) {

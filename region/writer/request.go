@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"sync"
@@ -14,14 +15,15 @@ import (
 // request is an element of a queue: either the writes of one caller, or a task. The writes are committed in order, in
 // one transaction or in several.
 type request struct {
-	kind    schedule.Kind
-	writes  []region.Write
-	rows    int
-	results []region.Result
-	errs    []error
-	task    *task
-	trace   *trace.Request
-	done    chan struct{} // closed when every write, or the task, has a result
+	kind      schedule.Kind
+	writes    []region.Write
+	rows      int
+	continues bool // whether earlier writes of the same batch have begun
+	results   []region.Result
+	errs      []error
+	task      *task
+	trace     *trace.Request
+	done      chan struct{} // closed when every write, or the task, has a result
 
 	admittedAt         time.Time
 	commitsAtAdmission uint64 // the value of queues.commits at admittedAt
@@ -32,11 +34,18 @@ type request struct {
 	numWritesCompleted int
 }
 
+func newRequest(ctx context.Context, kind schedule.Kind, ws []region.Write, continues bool) *request {
+	return &request{
+		kind: kind, writes: ws, rows: rowsOfAll(ws), continues: continues, trace: trace.FromContext(ctx),
+		results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{}),
+	}
+}
+
 // hasBegun reports whether a write of the request, or of the batch that it continues, may have been committed.
 func (r *request) hasBegun() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.numWritesStarted > 0 || r.writes[0].ContinuesBatch
+	return r.numWritesStarted > 0 || r.continues
 }
 
 // refuseUnlessBegun fails all writes with region.ErrOverloaded, if none has begun.

@@ -19,6 +19,7 @@ type Store interface {
 	// Snapshot calls the function use with a consistent snapshot of the region's database.
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
+	IsCold() bool
 	Prefetch(ctx context.Context, isBulk bool, accesses func() []state.Access)
 	PreloadTexts(ctx context.Context, keys ...string) (size int, err error)
 	Erasures(ctx context.Context, stage region.ErasureStage, after store.Erasure, limit int) ([]store.Erasure, error)

@@ -13,13 +13,13 @@ import (
 
 const (
 	// maxRowsStoredAhead is the number of unapplied rows of a log from which further deliveries wait.
-	maxRowsStoredAhead = 500
+	maxRowsStoredAhead = 200
 	// blockedLogTimeout is the time without progress after which deliveries of a log no longer wait.
 	blockedLogTimeout = 200 * time.Millisecond
 	// maxQueuedRows limits the unapplied rows of a log in memory. Later ones are prefetched again when they are read back.
 	maxQueuedRows = 4000
 	// inboxPageBytes is how much of a log is read back from the inbox at once.
-	inboxPageBytes = 64 << 10
+	inboxPageBytes = 32 << 10
 )
 
 // unappliedQueue holds entries of a remote log that are stored but not applied.
@@ -102,17 +102,21 @@ func (l *unappliedQueue) addEncodedEntries(records []region.EncodedEntry, first 
 	return nil
 }
 
-// selectEntriesToApply returns the entries to apply next, with about limit rows in total. Each entry follows its
+// selectEntriesToApply returns the entries to apply next, with at most limit rows unless the first has more. Each entry follows its
 // predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
 // depend on each other.
 func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 	var run []*region.Entry
-	rows, applied := 0, w.applied.Clone()
-	for progress := true; progress && rows < limit; {
+	rows, applied, isFull := 0, w.applied.Clone(), false
+	for progress := true; progress && !isFull; {
 		before := len(run)
 		for origin, log := range w.unappliedQueues {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
-				if rows >= limit || log.isPrefetching.Load() || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
+				if log.isPrefetching.Load() || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
+					break
+				}
+				if len(run) > 0 && rows+rowsOfEntries(e) > limit {
+					isFull = true
 					break
 				}
 				run = append(run, e)
@@ -122,12 +126,7 @@ func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 		}
 		progress = len(run) > before
 	}
-	left := -len(run)
-	for _, log := range w.unappliedQueues {
-		left += len(log.entries)
-	}
-	w.lastMergeHitLimit = rows >= limit
-	w.mayHaveEntriesToApply = w.lastMergeHitLimit && left > 0
+	w.lastMergeHitLimit, w.mayHaveEntriesToApply = isFull, isFull
 	return run
 }
 

@@ -29,6 +29,7 @@ type Writer struct {
 	metrics *metrics
 
 	queues           queues
+	windows          [schedule.NumKinds]window
 	prefetchEnded    atomic.Bool // whether entries from the inbox have become ready since the last step
 	deliveries       chan *delivery
 	snapshotInstalls chan *installRequest
@@ -82,7 +83,7 @@ type backgroundGroup struct {
 func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	cfg = cfg.withDefaults()
 	return &Writer{
-		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{},
+		cfg: cfg, store: s, tracker: t, metrics: newMetrics(cfg.Registerer), pinFailures: map[string]string{}, windows: newWindows(),
 		queues:                    queues{maxAdmitted: cfg.MaxQueuedRequests, limit: cfg.MaxQueuedRequests, wake: make(chan struct{}, 1)},
 		scheduler:                 schedule.Scheduler{MinWriteInterval: cfg.MinGroupCommitInterval, MinMergeInterval: cfg.MinMergeInterval},
 		deliveries:                make(chan *delivery, 16),

@@ -118,6 +118,9 @@ func (d *simStore) TextsNeedingGC(ctx context.Context, after string, limit int) 
 
 func (d *simStore) PreloadTexts(context.Context, ...string) (size int, err error) { return 0, nil }
 
+// IsCold is false, because the simulated database has no disk.
+func (d *simStore) IsCold() bool { return false }
+
 // Prefetch does nothing, because the simulated database has no cache.
 func (d *simStore) Prefetch(context.Context, bool, func() []state.Access) {}
 
