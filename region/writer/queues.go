@@ -13,7 +13,7 @@ import (
 const (
 	// A request is late if it reaches the writer after more than targetQueueTime and lateAfterCommits. Time alone is not
 	// enough, because one slow commit is not an overload.
-	targetQueueTime, lateAfterCommits = time.Second, 4
+	targetQueueTime, lateAfterCommits = 500 * time.Millisecond, 4
 	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
 	maxQueueTime = 3 * time.Second
