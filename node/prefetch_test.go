@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/url"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -123,4 +124,24 @@ func racePrefetches(t *testing.T, w *regiontest.World, seed uint64) {
 	erased := func() string { return o.difference("us") + o.difference("eu") }
 	regiontest.Eventually(t, regiontest.Timeout, erased)
 	regiontest.Consistently(t, time.Second/2, erased)
+}
+
+// Cold batches and their merges are cut into parts, which must keep their order.
+func TestPrefetch_LongBatchesKeepTheirOrder(t *testing.T) {
+	t.Parallel()
+	const lines = 2500
+	w := newPrefetchingWorld(t)
+	var batch strings.Builder
+	for i := range lines / 2 {
+		fmt.Fprintf(&batch, `{"op":"counter.incr","key":"a"}`+"\n"+`{"op":"tags.add","key":"k%d","tag":"t","expires":"1h"}`+"\n", i)
+	}
+	for i, line := range strings.SplitN(string(w.OK(t, "us", "POST", "/batch", batch.String()).Body), "\n", lines) {
+		if !strings.Contains(line, `"status":200`) || i%2 == 0 && !strings.Contains(line, fmt.Sprintf(`"value":%d,`, i/2+1)) {
+			t.Fatalf("line %d has the result %s", i, line)
+		}
+	}
+	w.WaitConverged(t)
+	if n := w.QueryInt(t, "eu", "select count(*) from tags"); n != lines/2 {
+		t.Errorf("eu has %d sets", n)
+	}
 }

@@ -37,7 +37,7 @@ func (c *httpCall) postBatch() error {
 	}
 	c.responseVector = &encodedVector{}
 	b.parseNextChunk(batchLinesPerCommit)
-	if b.commitChunk(); b.chunkWasRefused() {
+	if b.commitChunk(); b.chunkIsRefused {
 		c.responseVector = nil
 		return errTooManyBatches()
 	}
@@ -64,6 +64,7 @@ type batchRequest struct {
 	atomic          bool        // whether the lines are written all or nothing
 	unparsedBody    []byte      // part of the request body that is not parsed yet
 	parsedLineCount int         // number of lines parsed so far
+	chunkIsRefused  bool        // whether the writer has refused chunkLines as overload
 	chunkLines      []batchLine // the group of batch lines that is being committed
 }
 
@@ -137,7 +138,9 @@ func (b *batchRequest) commitChunk() {
 	if len(writes) > 0 {
 		b.commitWrites(writes)
 	}
-	if len(claims) > 0 {
+	if b.chunkIsRefused = b.writerRefusedAll(); b.chunkIsRefused {
+		b.failLines(region.ErrOverloaded, true)
+	} else if len(claims) > 0 {
 		b.commitHandles(claims)
 	}
 	b.encodeResults()

@@ -30,11 +30,11 @@ func errTooManyBatches() error {
 	return problemBusy.withDetail("Nothing was written: too many batches at once, try again in a second.")
 }
 
-// chunkWasRefused reports whether the writer has refused the current chunk as overload, and no line has had an effect.
-func (b *batchRequest) chunkWasRefused() (refused bool) {
+// writerRefusedAll reports whether the writer has refused the current chunk as overload, and no line has had an effect.
+func (b *batchRequest) writerRefusedAll() (refused bool) {
 	for i := range b.chunkLines {
 		l := &b.chunkLines[i]
-		if l.result.Outcome != 0 || l.isHandle() || errors.Is(l.err, region.ErrUnknownOutcome) {
+		if l.result.Outcome != 0 || errors.Is(l.err, region.ErrUnknownOutcome) {
 			return false
 		}
 		refused = refused || errors.Is(l.err, region.ErrOverloaded)

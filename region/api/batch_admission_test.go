@@ -21,7 +21,7 @@ func (overloaded) DoAll(_ context.Context, ws []region.Write) ([]region.Result, 
 func TestAPI_ABatchIsRefusedAsAWhole(t *testing.T) {
 	m := fakeregion.New("us")
 	base := listen(t, build(t, m, api.Config{}, func(p *api.Backends) { p.Writer = overloaded{m} }))
-	resp, body := ask(t, base, "POST /batch", "{}\n"+strings.Repeat(`{"op":"counter.incr","key":"a"}`+"\n", 3000))
+	resp, body := ask(t, base, "POST /batch", `{"op":"handle.put","key":"a","claimant":"b"}`+"\n"+strings.Repeat(`{"op":"counter.incr","key":"a"}`+"\n", 3000))
 	if want(t, resp, body, 503, "busy"); resp.Header.Get("Retry-After") == "" {
 		t.Error("the response has no Retry-After")
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
-	"github.com/pangea-db/pangea/region/state"
 )
 
 const (
@@ -86,17 +85,15 @@ func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []erro
 		return r.results, r.errs
 	}
 	defer w.queues.release(r)
+	release, err := w.prefetchInWindow(ctx, r)
+	if err != nil {
+		r.failRemaining(err)
+		return r.results, r.errs
+	}
+	defer release()
 	if r.kind == schedule.Batches && !r.continues {
-		defer time.AfterFunc(maxQueueTime, r.refuseUnlessBegun).Stop()
+		defer time.AfterFunc(max(maxQueueTime-time.Since(r.admittedAt), targetQueueTime), r.refuseUnlessBegun).Stop()
 	}
-	if n := int64(min(len(r.writes), writesPerPart)); w.store.IsCold() && w.windows[r.kind].writes.Acquire(ctx, n) == nil {
-		defer w.windows[r.kind].writes.Release(n)
-	}
-	prefetching := ctx
-	if r.continues {
-		prefetching = context.WithoutCancel(ctx)
-	}
-	w.store.Prefetch(prefetching, r.kind != schedule.Requests, func() []state.Access { return state.AccessesOfWrites(r.writes) })
 	w.queues.push(r)
 	select {
 	case <-r.done:

@@ -81,7 +81,9 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 
 func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
 	d := &delivery{entries: entries, rows: rowsOfEntries(entries...), receivedAt: time.Now(), done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
-	w.prefetchEntries(ctx, entries)
+	if _, spilled := w.spilledLogs.Load(entries[0].Origin); !spilled {
+		w.prefetchEntries(ctx, entries)
+	}
 	select {
 	case w.deliveries <- d:
 	case <-ctx.Done():

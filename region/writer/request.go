@@ -17,7 +17,7 @@ import (
 type request struct {
 	kind      schedule.Kind
 	writes    []region.Write
-	rows      int
+	rows      int  // the size of the writes or, if they are a part of a longer request, of that
 	continues bool // whether earlier writes of the same batch have begun
 	results   []region.Result
 	errs      []error

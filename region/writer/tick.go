@@ -55,7 +55,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	}
 	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
 	// them.
-	w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || len(w.tracker.Local().BlockedLogs) > 0
+	w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || !w.applied.Covers(w.tracker.Local().Stored)
 	if !w.disk.fullSince.IsZero() && !now.Before(w.nextDiskProbeAt) {
 		w.nextDiskProbeAt = now.Add(diskProbeInterval)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})

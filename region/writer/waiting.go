@@ -1,8 +1,8 @@
 package writer
 
 import (
-	"context"
-	"errors"
+	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -18,8 +18,6 @@ const (
 	blockedLogTimeout = 200 * time.Millisecond
 	// maxQueuedRows limits the unapplied rows of a log in memory. Later ones are prefetched again when they are read back.
 	maxQueuedRows = 4000
-	// inboxPageBytes is how much of a log is read back from the inbox at once.
-	inboxPageBytes = 32 << 10
 )
 
 // unappliedQueue holds entries of a remote log that are stored but not applied.
@@ -30,6 +28,7 @@ type unappliedQueue struct {
 	payloadBytes       int
 	rows               int
 	lastDeps           crdt.Vector // the dependencies of the last stored entry, which may be only in the inbox
+	bytesPerRow        int         // the mean size of the latest rows
 	isPrefetching      atomic.Bool
 	lastAppliedAt      time.Time
 	lastAddedAt        time.Time // when the last entry was added
@@ -48,6 +47,7 @@ func (l *unappliedQueue) add(e *region.Entry) {
 	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
 	l.payloadBytes += len(e.Payload)
 	l.rows += rowsOfEntries(e)
+	l.bytesPerRow = l.payloadBytes / max(1, l.rows)
 }
 
 // queueUnappliedEntry keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
@@ -57,60 +57,25 @@ func (w *Writer) queueUnappliedEntry(e *region.Entry, p region.LogProgress) {
 	log.lastDeps = e.Deps
 	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog && log.rows < maxQueuedRows || len(log.entries) == 0) {
 		log.add(e)
+		w.spilledLogs.Delete(e.Origin)
+	} else {
+		w.spilledLogs.Store(e.Origin, true)
 	}
-}
-
-// refillUnappliedQueues reads stored but unapplied entries from the inbox table, for each log whose queue in memory is empty.
-func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
-	for origin, p := range w.session.Positions() {
-		log := w.unappliedQueueOf(origin)
-		if len(log.entries) > 0 || p.Applied == p.Stored || log.hasUnreadableEntry {
-			continue
-		}
-		records, err := w.session.ReadReceivedEntries(ctx, origin, p.Applied+1, min(inboxPageBytes, w.cfg.MaxUnappliedBytesPerLog))
-		if err != nil {
-			return err
-		}
-		if err := log.addEncodedEntries(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
-			log.hasUnreadableEntry = true
-			w.metrics.stoppedLogs.WithLabelValues(origin.Region).Set(1)
-			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
-		}
-		w.prefetchInBackground(log)
-		if log.lastDeps == nil && len(log.entries) > 0 {
-			log.lastDeps = log.entries[len(log.entries)-1].Deps
-			if last, found, _ := w.session.ReadLogEntry(ctx, origin, p.Stored); found { // An unreadable entry is reported when its turn comes.
-				log.lastDeps = last.Deps
-			}
-		}
-	}
-	return nil
-}
-
-// addEncodedEntries decodes records from the inbox and appends them. They must begin with sequence number first.
-func (l *unappliedQueue) addEncodedEntries(records []region.EncodedEntry, first uint64) error {
-	if len(records) == 0 || records[0].Seq != first {
-		return errors.New("it is missing")
-	}
-	for _, r := range records {
-		e, err := region.Decode(r.Payload)
-		if err != nil {
-			return err
-		}
-		l.add(e)
-	}
-	return nil
 }
 
 // selectEntriesToApply returns the entries to apply next, with at most limit rows unless the first has more. Each entry follows its
 // predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
-// depend on each other.
+// depend on each other. The log that has waited longest goes first.
 func (w *Writer) selectEntriesToApply(limit int) []*region.Entry {
 	var run []*region.Entry
 	rows, applied, isFull := 0, w.applied.Clone(), false
+	origins := slices.SortedFunc(maps.Keys(w.unappliedQueues), func(a, b crdt.Origin) int {
+		return w.unappliedQueues[a].lastAppliedAt.Compare(w.unappliedQueues[b].lastAppliedAt)
+	})
 	for progress := true; progress && !isFull; {
 		before := len(run)
-		for origin, log := range w.unappliedQueues {
+		for _, origin := range origins {
+			log := w.unappliedQueues[origin]
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
 				if log.isPrefetching.Load() || e.Seq != applied[origin]+1 || !w.dependenciesApplied(w.dependencies(e), applied, log.lastAddedAt) {
 					break

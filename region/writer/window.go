@@ -3,13 +3,13 @@ package writer
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"golang.org/x/sync/semaphore"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
+	"github.com/pangea-db/pangea/region/state"
 )
 
 const (
@@ -34,37 +34,67 @@ func newWindows() (all [schedule.NumKinds]window) {
 	return all
 }
 
-// doInParts serves a long request as several short ones. It gives up the rest if a part is refused or times out.
-func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.Write) (results []region.Result, errs []error) {
-	refusal := w.windows[kind].beginLongRequest(ctx, kind == schedule.Batches && !ws[0].ContinuesBatch)
-	if refusal == nil {
-		defer w.windows[kind].longRequests.Release(1)
+// acquire waits for n units of s. A client's request that has not begun is refused after maxQueueTime. Other work waits,
+// because what is ahead of it either makes progress or times out.
+func acquire(ctx context.Context, s *semaphore.Weighted, n int, kind schedule.Kind, hasBegun bool) error {
+	if s.TryAcquire(int64(n)) {
+		return nil
 	}
-	for part := range slices.Chunk(ws, writesPerPart) {
-		if refusal != nil {
-			break
+	if hasBegun || kind == schedule.Garbage {
+		return s.Acquire(context.WithoutCancel(ctx), int64(n))
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxQueueTime)
+	defer cancel()
+	if s.Acquire(ctx, int64(n)) != nil {
+		return region.ErrOverloaded
+	}
+	return nil
+}
+
+// prefetchInWindow prefetches for r. The caller must call release once r has its results.
+func (w *Writer) prefetchInWindow(ctx context.Context, r *request) (release func(), err error) {
+	release = func() {}
+	if w.store.IsCold() {
+		places, n := w.windows[r.kind].writes, min(len(r.writes)+len(r.writes[0].BatchWrites), windowWrites)
+		if err := acquire(ctx, places, n, r.kind, r.continues); err != nil {
+			return nil, err
 		}
-		some, failures := w.serve(ctx, newRequest(ctx, kind, part, len(results) > 0 || ws[0].ContinuesBatch))
+		release = func() { places.Release(int64(n)) }
+	}
+	if r.continues {
+		ctx = context.WithoutCancel(ctx)
+	}
+	w.store.Prefetch(ctx, r.kind != schedule.Requests, func() []state.Access { return state.AccessesOfWrites(r.writes) })
+	return release, nil
+}
+
+// doInParts serves a request as several short ones. If a part fails as a whole, the rest is refused.
+func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.Write) (results []region.Result, errs []error) {
+	var refusal error
+	rows := rowsOfAll(ws)
+	if places := w.windows[kind].longRequests; rows > maxShortRows {
+		if refusal = acquire(ctx, places, 1, kind, ws[0].ContinuesBatch); refusal == nil {
+			defer places.Release(1)
+		}
+	}
+	for done := 0; done < len(ws) && refusal == nil; done = len(results) {
+		r := newRequest(ctx, kind, ws[done:min(done+writesPerPart, len(ws))], done > 0 || ws[0].ContinuesBatch)
+		r.rows = rows
+		some, failures := w.serve(ctx, r)
 		results, errs = append(results, some...), append(errs, failures...)
-		if last := errs[len(errs)-1]; errors.Is(last, region.ErrOverloaded) {
-			refusal = last
-		} else if ctx.Err() != nil && errors.Is(last, ctx.Err()) {
-			refusal = fmt.Errorf("%w: %w", region.ErrUnavailable, ctx.Err())
-		}
+		refusal = refusalAfter(errs[len(errs)-1])
 	}
 	left := len(ws) - len(results)
 	return append(results, make([]region.Result, left)...), append(errs, slices.Repeat([]error{refusal}, left)...)
 }
 
-// beginLongRequest waits for a place. Only a new batch gives up: those before it either make progress or time out.
-func (w window) beginLongRequest(ctx context.Context, isNewBatch bool) error {
-	if !isNewBatch {
-		return w.longRequests.Acquire(context.WithoutCancel(ctx), 1)
-	}
-	ctx, cancel := context.WithTimeout(ctx, maxQueueTime)
-	defer cancel()
-	if w.longRequests.Acquire(ctx, 1) != nil {
-		return region.ErrOverloaded
+// refusalAfter returns the error for the writes that follow one that failed with err, or nil if err concerns only that.
+func refusalAfter(err error) error {
+	switch _, isOwn := errors.AsType[*region.RetryLaterError](err); {
+	case errors.Is(err, region.ErrUnknownOutcome):
+		return region.ErrUnavailable
+	case errors.Is(err, region.ErrUnavailable) && !isOwn:
+		return err
 	}
 	return nil
 }

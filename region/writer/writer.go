@@ -30,6 +30,7 @@ type Writer struct {
 
 	queues           queues
 	windows          [schedule.NumKinds]window
+	spilledLogs      sync.Map    // the logs whose latest entry is only in the inbox, so that a prefetch would come too early
 	prefetchEnded    atomic.Bool // whether entries from the inbox have become ready since the last step
 	deliveries       chan *delivery
 	snapshotInstalls chan *installRequest

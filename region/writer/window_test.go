@@ -1,0 +1,51 @@
+package writer_test
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/writer"
+)
+
+// coldStore has the writer treat the data as cold, and records how far the prefetches have come.
+type coldStore struct {
+	writer.Postgres
+	prefetched atomic.Int64
+}
+
+func (*coldStore) IsCold() bool { return true }
+
+func (s *coldStore) Prefetch(_ context.Context, _ bool, accesses func() []state.Access) {
+	s.prefetched.Add(int64(len(accesses())))
+}
+
+// Two batches take 4 s together. A third is refused without an effect, but a short one gets through.
+func TestDoAll_ColdBatchesArePrefetchedJustAhead(t *testing.T) {
+	t.Parallel()
+	r := &rig{dsn: newDatabase(t)}
+	r.store, r.tracker, _ = r.open(t, r.dsn, nil)
+	cold, c := &coldStore{Postgres: writer.Postgres{Store: r.store}}, writer.Config{Region: "us"}
+	slowSlices(&c)
+	var committed, ahead atomic.Int64
+	c.PublishApplied = func(_ crdt.Vector, entries []*region.Entry) {
+		for _, e := range entries {
+			ahead.Store(max(ahead.Load(), cold.prefetched.Load()-committed.Add(int64(len(e.Events)))))
+		}
+	}
+	r.writer = writer.New(c, cold, r.tracker)
+	r.run(t, r.writer)
+	r.write(t)
+	outcomes := make(chan error)
+	for _, n := range []int{2000, 2000, 2000, 200} {
+		go func() { _, errs := r.writer.DoAll(t.Context(), increments(n)); outcomes <- errs[n-1] }()
+	}
+	err := errors.Join(<-outcomes, <-outcomes, <-outcomes, <-outcomes)
+	if !errors.Is(err, region.ErrOverloaded) || committed.Load() != 4201 || ahead.Load() > 400 {
+		t.Errorf("%d writes were committed, and up to %d prefetched ahead: %v", committed.Load(), ahead.Load(), err)
+	}
+}
