@@ -4,9 +4,9 @@
 // Requests are single writes and small batches. All other work is bulk work, and is done in slices:
 //
 //   - A request waits for one slice at most. Requests and slices alternate, and the kinds of bulk work take turns, so no
-//     kind starves.
-//   - A slice takes minSlice beyond the fixed cost of a commit, or as long as the last commit of requests if that is
-//     more. It grows to maxIdleSlice while no request comes.
+//     kind starves. Where commits are slow, a few requests join a slice of batches.
+//   - A slice takes minSlice beyond the fixed cost of a commit, or more beside large or slow commits of
+//     requests. It grows to maxIdleSlice while no request comes.
 //   - While the backlog of merges or of garbage grows, their slices grow with it, and batches pause. Clients thus slow
 //     down until the backlog is flat. A large backlog that shrinks slows nobody.
 //   - Batches also pause while a peer falls behind in applying this region's log.

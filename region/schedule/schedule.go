@@ -8,6 +8,8 @@ import (
 const (
 	// groupWindow is how long after the start of a short commit of requests the writer stops waiting for its clients.
 	groupWindow = 2 * time.Millisecond
+	// maxJoinedSlices makes requests commit alone now and then, which measures the fixed cost of a commit again.
+	maxJoinedSlices = 10
 	// maxCPUPerRow is the most processor time that a row is assumed to take. Any further time is a wait for the disk.
 	maxCPUPerRow = 100 * time.Microsecond
 )
@@ -23,12 +25,13 @@ type Scheduler struct {
 	// PeerLag is how far the slowest healthy peer is behind this region's log. The owner keeps it current.
 	PeerLag time.Duration
 
-	last      [NumKinds]Transaction
-	lastKind  Kind
-	servedAt  [NumKinds]time.Time // the start of the last transaction with work of each kind
-	notBefore [NumKinds]time.Time
-	fixedCost fixedCost
-	rowCosts  [NumKinds]RowCost
+	last         [NumKinds]Transaction
+	lastKind     Kind
+	servedAt     [NumKinds]time.Time // the start of the last transaction with work of each kind
+	notBefore    [NumKinds]time.Time
+	joinedSlices int // since the last commit of requests alone
+	fixedCost    fixedCost
+	rowCosts     [NumKinds]RowCost
 }
 
 // Queues describes the work that is waiting.
@@ -40,11 +43,12 @@ type Queues struct {
 
 // Transaction describes a transaction of the writer.
 type Transaction struct {
-	Kind       Kind
-	Start, End time.Time
-	Rows       int
-	Committed  bool // false if it failed or changed nothing, so that its time says nothing about a commit
-	WithMerge  bool // true if a small merge has joined these requests
+	Kind         Kind
+	Start, End   time.Time
+	Rows         int
+	Committed    bool // false if it failed or changed nothing, so that its time says nothing about a commit
+	WithMerge    bool // true if a small merge has joined these requests
+	WithRequests bool // true if requests have joined this slice of batches
 	// ExpectedRequests is the length that the queue of requests will have if each client of this commit writes again.
 	ExpectedRequests int
 }
@@ -62,10 +66,19 @@ func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok b
 	if complete := later(earliest, s.groupCompleteAt(q)); !ok || at.After(complete) {
 		return Requests, complete, true
 	}
+	if kind == Batches && s.RequestsJoinBatches(q.Length[Requests]) {
+		return Batches, at, true
+	}
 	if hasTurn := s.lastKind != Requests || kind == Merges && q.MergeIsSmall; hasTurn && !earliest.After(at) {
 		return Requests, at, true
 	}
 	return kind, at, true
+}
+
+// RequestsJoinBatches reports whether the waiting requests go into the next slice of batches. They do if they are few,
+// and commits are so slow that one of their own would delay the following requests about as much as a slice.
+func (s *Scheduler) RequestsJoinBatches(waiting int) bool {
+	return waiting > 0 && waiting <= MinRows && s.joinedSlices < maxJoinedSlices && s.fixedCost.median() > minSlice/2
 }
 
 // nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served.
@@ -111,6 +124,12 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	s.last[t.Kind], s.lastKind, variableCost = t, t.Kind, t.took()
 	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
 		s.servedAt[Merges] = t.Start
+	}
+	if t.Kind == Requests {
+		s.joinedSlices = 0
+	} else if t.WithRequests {
+		s.joinedSlices++
+		s.last[Requests] = Transaction{Start: t.End, End: t.End}
 	}
 	if t.Kind != Requests {
 		if t.Committed {

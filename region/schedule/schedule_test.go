@@ -39,6 +39,10 @@ func (m *model) run() *model {
 			continue
 		}
 		rows := m.Rows(kind, now)
+		joined := kind == Batches && m.RequestsJoinBatches(q.Length[Requests])
+		if joined {
+			served += q.Length[Requests]
+		}
 		if kind == Requests {
 			if now.Sub(start) > time.Second {
 				m.longestWait = max(m.longestWait, now.Sub(start)-time.Duration(served)*m.requestEvery)
@@ -47,7 +51,7 @@ func (m *model) run() *model {
 			served += rows
 		}
 		took := m.fixed + time.Duration(rows)*10*time.Microsecond
-		m.Record(Transaction{Kind: kind, Start: now, End: now.Add(took), Rows: rows, Committed: true, WithMerge: kind == Requests && m.smallMerges})
+		m.Record(Transaction{Kind: kind, Start: now, End: now.Add(took), Rows: rows, Committed: true, WithRequests: joined, WithMerge: kind == Requests && m.smallMerges})
 		now, m.busy[kind], m.lastRows[kind] = now.Add(took), m.busy[kind]+took, rows
 	}
 	return m
@@ -87,13 +91,18 @@ func TestSmallMergesStarveNoKind(t *testing.T) {
 	}
 }
 
+func TestRequestsJoinBatchesOnlyIfCommitsAreSlow(t *testing.T) {
+	(&model{fixed: ms / 2, requestEvery: 5 * ms, bulk: []Kind{Batches}}).run().wantShare(t, Requests, 0.1, 0.11)
+	(&model{fixed: 2 * ms, requestEvery: 5 * ms, bulk: []Kind{Batches}}).run().wantShare(t, Requests, 0.01, 0.05)
+}
+
 func TestSlices(t *testing.T) {
 	for name, c := range map[string]struct {
 		fixed, requestEvery, want time.Duration
 	}{
 		"beside requests":                    {ms / 2, 5 * ms, minSlice},
 		"alone":                              {ms / 2, 0, maxIdleSlice},
-		"beside requests, with slow commits": {10 * ms, 20 * ms, 10 * ms},
+		"beside requests, with slow commits": {10 * ms, 20 * ms, 5 * ms},
 		"alone, with slow commits":           {15 * ms, 0, 60 * ms},
 	} {
 		m := (&model{fixed: c.fixed, requestEvery: c.requestEvery, bulk: []Kind{Garbage}}).run()

@@ -3,7 +3,7 @@ package schedule
 import "time"
 
 const (
-	minSlice     = 2500 * time.Microsecond
+	minSlice     = 2 * time.Millisecond
 	maxIdleSlice = 30 * time.Millisecond
 	maxSlice     = 250 * time.Millisecond
 	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
@@ -22,13 +22,13 @@ const (
 
 // Slice returns how long the next transaction of the bulk work k should take, beyond the fixed cost of a commit.
 func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
-	requests := s.last[Requests]
-	beside := min(requests.took(), s.fixedCost.median()+time.Duration(requests.Rows)*maxCPUPerRow/4)
+	requests, fixed := s.last[Requests], s.fixedCost.median()
+	beside := min(requests.took()-fixed, time.Duration(requests.Rows)*maxCPUPerRow/4)
 	if k == Merges { // Among three regions, the peers write twice as much as this one.
 		beside *= 2
 	}
-	idle := min(now.Sub(requests.End)/idleTimePerSlice, max(maxIdleSlice, 4*s.fixedCost.median()))
-	return min(scale(max(minSlice, beside, idle), 1+s.pressure(k)), maxSlice)
+	idle := min(now.Sub(requests.End)/idleTimePerSlice, max(maxIdleSlice, 4*fixed))
+	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
 }
 
 // Rows returns how many rows the next transaction of the bulk work k should have.

@@ -27,7 +27,11 @@ func (w *Writer) appendWrites(ctx context.Context, g *commitGroup) error {
 	if err := w.stepRecovery(ctx, recovery.Appending); err != nil || !w.mayAppend() {
 		return err
 	}
-	if w.fillGroup(g); len(g.writes) == 0 {
+	if g.withRequests {
+		w.fillGroup(g, schedule.Requests)
+		g.maxRows += g.rows
+	}
+	if w.fillGroup(g, g.kind); len(g.writes) == 0 {
 		return nil
 	}
 	if g.kind == schedule.Requests && w.canPiggybackMerge() {

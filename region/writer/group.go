@@ -13,6 +13,7 @@ import (
 // commitGroup holds the client writes of one group commit. They become one or more entries of this region's log.
 type commitGroup struct {
 	kind                schedule.Kind
+	withRequests        bool // whether requests join this slice of batches
 	rows, maxRows       int
 	expectedRequests    int // see schedule.Transaction
 	writes              []groupedWrite
@@ -36,17 +37,17 @@ type groupedWrite struct {
 	err            error
 }
 
-// fillGroup moves queued writes of the group's kind into g, in order, until g is full or a task is next.
-func (w *Writer) fillGroup(g *commitGroup) {
+// fillGroup moves queued writes of a kind into g, in order, until g is full or a task is next.
+func (w *Writer) fillGroup(g *commitGroup, kind schedule.Kind) {
 	g.numLogsInVector, g.lazyDeletionEnabled = len(w.applied), w.txContext().GenerationsEnabled
 	now := time.Now()
-	for r := w.queues.first(g.kind); r != nil && r.task == nil; r = w.queues.first(g.kind) {
-		if g.kind == schedule.Requests && !r.hasBegun() && w.queues.adaptLimit(r, now) {
+	for r := w.queues.first(kind); r != nil && r.task == nil; r = w.queues.first(kind) {
+		if kind == schedule.Requests && !r.hasBegun() && w.queues.adaptLimit(r, now) {
 			r.failRemaining(region.ErrOverloaded)
 		}
 		i, ok, more := r.takeNextWrite(g.fits)
 		if ok && i == 0 {
-			w.recordQueueTime(g.kind, max(0, now.Sub(r.admittedAt)))
+			w.recordQueueTime(kind, max(0, now.Sub(r.admittedAt)))
 		}
 		for ; ok; i, ok, more = r.takeNextWrite(g.fits) {
 			g.writes = append(g.writes, groupedWrite{write: &r.writes[i], request: r, indexInRequest: i})
@@ -56,7 +57,7 @@ func (w *Writer) fillGroup(g *commitGroup) {
 		if more {
 			return
 		}
-		w.queues.pop(g.kind)
+		w.queues.pop(kind)
 	}
 }
 

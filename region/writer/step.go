@@ -73,7 +73,8 @@ func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now tim
 		t.Rows, err = w.mergeRemoteEntries(ctx, maxRows)
 	} else {
 		g := &commitGroup{kind: kind, maxRows: maxRows}
-		err = w.appendWrites(ctx, g)
+		g.withRequests = kind == schedule.Batches && w.scheduler.RequestsJoinBatches(w.queues.lengths()[schedule.Requests])
+		t.WithRequests, err = g.withRequests, w.appendWrites(ctx, g)
 		t.Rows, t.WithMerge, t.ExpectedRequests = g.rows+rowsOfEntries(g.piggybackedMerge.toApply...), !g.piggybackedMerge.empty(), g.expectedRequests
 	}
 	t.Committed = w.session.Head().CommitCount > commits
