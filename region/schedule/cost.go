@@ -31,9 +31,10 @@ func (c RowCost) Rows(slice time.Duration) int {
 }
 
 // fixedCost estimates the part of a transaction's time that does not depend on its rows: the round trips, the flush,
-// and the wait for a standby. It is the median of the latest transactions that had very few rows.
+// and the wait for a standby. It is a low quantile of the latest transactions that had very few rows, because many of
+// them also wait for a processor.
 type fixedCost struct {
-	samples [9]time.Duration
+	samples [24]time.Duration
 	count   int
 }
 
@@ -44,8 +45,8 @@ func (c *fixedCost) observe(rows int, took time.Duration) {
 	}
 }
 
-func (c fixedCost) median() time.Duration {
+func (c fixedCost) estimate() time.Duration {
 	n := min(c.count, len(c.samples))
 	slices.Sort(c.samples[:n])
-	return c.samples[max(0, n-1)/2]
+	return c.samples[n/6]
 }

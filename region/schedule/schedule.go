@@ -29,7 +29,7 @@ type Scheduler struct {
 	lastKind     Kind
 	servedAt     [NumKinds]time.Time // the start of the last transaction with work of each kind
 	notBefore    [NumKinds]time.Time
-	joinedSlices int // since the last commit of requests alone
+	joinedSlices int // counts up to maxJoinedSlices
 	fixedCost    fixedCost
 	rowCosts     [NumKinds]RowCost
 }
@@ -58,18 +58,21 @@ func (t Transaction) took() time.Duration { return t.End.Sub(t.Start) }
 // Next returns the kind of the next transaction and its earliest start, which is not before now. ok is false if nothing
 // is waiting. Next changes nothing, and must be called again when more work arrives.
 func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
+	earliest := later(now, s.earliestStart(Requests, q))
+	if q.MergeIsSmall && q.Length[Requests] > 0 && !earliest.After(now) {
+		q.Length[Merges] = 0 // It will join the requests.
+	}
 	kind, at, ok = s.nextBulk(now, q)
 	if q.Length[Requests] == 0 {
 		return kind, at, ok
 	}
-	earliest := later(now, s.earliestStart(Requests, q))
 	if complete := later(earliest, s.groupCompleteAt(q)); !ok || at.After(complete) {
 		return Requests, complete, true
 	}
 	if kind == Batches && s.RequestsJoinBatches(q.Length[Requests]) {
 		return Batches, at, true
 	}
-	if hasTurn := s.lastKind != Requests || kind == Merges && q.MergeIsSmall; hasTurn && !earliest.After(at) {
+	if s.lastKind != Requests && !earliest.After(at) {
 		return Requests, at, true
 	}
 	return kind, at, true
@@ -78,7 +81,7 @@ func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok b
 // RequestsJoinBatches reports whether the waiting requests go into the next slice of batches. They do if they are few,
 // and commits are so slow that one of their own would delay the following requests about as much as a slice.
 func (s *Scheduler) RequestsJoinBatches(waiting int) bool {
-	return waiting > 0 && waiting <= MinRows && s.joinedSlices < maxJoinedSlices && s.fixedCost.median() > minSlice/2
+	return waiting > 0 && waiting <= MinRows && s.joinedSlices < maxJoinedSlices && s.fixedCost.estimate() > minSlice/2
 }
 
 // nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served.
@@ -125,7 +128,7 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
 		s.servedAt[Merges] = t.Start
 	}
-	if t.Kind == Requests {
+	if t.Kind == Requests && s.joinedSlices == maxJoinedSlices {
 		s.joinedSlices = 0
 	} else if t.WithRequests {
 		s.joinedSlices++
@@ -133,7 +136,7 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	}
 	if t.Kind != Requests {
 		if t.Committed {
-			variableCost = max(0, t.took()-s.fixedCost.median())
+			variableCost = max(0, t.took()-s.fixedCost.estimate())
 		}
 		s.rowCosts[t.Kind].Observe(t.Rows, variableCost)
 	}

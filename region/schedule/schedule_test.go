@@ -150,7 +150,7 @@ func TestNext_AfterACommitOfRequests(t *testing.T) {
 		"a busy processor":            {16 * ms, 200, Queues{Length: [NumKinds]int{Requests: 1}}, Requests, 32 * ms},
 		"a slow disk":                 {100 * ms, 10, Queues{Length: [NumKinds]int{Requests: 1}}, Requests, 101 * ms},
 		"a small merge alone":         {ms, 1, Queues{[NumKinds]int{Merges: 1}, true}, Merges, 8 * ms},
-		"a small merge that can join": {9 * ms, 4, Queues{[NumKinds]int{Requests: 1, Merges: 1}, true}, Requests, 9 * ms},
+		"a small merge that can join": {9 * ms, 4, Queues{[NumKinds]int{Requests: 1, Merges: 1}, true}, Requests, 9*ms + 4*maxCPUPerRow},
 		"a large merge":               {ms, 1, Queues{Length: [NumKinds]int{Requests: 1, Merges: 1}}, Merges, ms},
 	} {
 		s := Scheduler{MinMergeInterval: 8 * ms}

@@ -22,7 +22,7 @@ const (
 
 // Slice returns how long the next transaction of the bulk work k should take, beyond the fixed cost of a commit.
 func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
-	requests, fixed := s.last[Requests], s.fixedCost.median()
+	requests, fixed := s.last[Requests], s.fixedCost.estimate()
 	beside := min(requests.took()-fixed, time.Duration(requests.Rows)*maxCPUPerRow/4)
 	if k == Merges { // Among three regions, the peers write twice as much as this one.
 		beside *= 2

@@ -34,7 +34,7 @@ func (w *Writer) appendWrites(ctx context.Context, g *commitGroup) error {
 	if w.fillGroup(g, g.kind); len(g.writes) == 0 {
 		return nil
 	}
-	if g.kind == schedule.Requests && w.canPiggybackMerge() {
+	if (g.kind == schedule.Requests || g.withRequests) && w.canPiggybackMerge() {
 		g.piggybackedMerge = w.takeDeliveries()
 		g.piggybackedMerge.toApply = w.selectEntriesToApply(min(w.scheduler.SmallMergeRows(), w.cfg.MaxRowsPerSlice))
 	}

@@ -105,7 +105,6 @@ func TestCatchUp(t *testing.T) {
 // Cold data keeps the capacity so low that a generator on the same machine can offer twice as much.
 func TestTwiceTheCapacity(t *testing.T) {
 	const clients, minShare, maxRefusalMillis = 256, 0.8, 1000
-	t.Setenv("GOMAXPROCS", "2") // The sizing guide asks for two. On one, the writer waits behind the refusals.
 	w := startCold(t, buildWorkingTree(t))
 	capacity := closedLoop(w.ctx, clients, 2*w.turn, w.write).allServed(t)
 	var sinceSent recorder // These latencies leave out the generator's own delay.

@@ -81,14 +81,15 @@ type world struct {
 	turn          time.Duration // the length of one measurement
 }
 
-// start starts a world of the given program, which is deleted when the test ends.
+// start starts a world of the given program, which is deleted when the test ends. Its regions have the two
+// processors that the sizing guide asks for.
 func start(t *testing.T, program string, edits ...func(*topology.Topology)) *world {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	t.Cleanup(stop)
 	library := buildSlowDisk(t)
 	w := &world{
 		ctx: ctx, program: program, root: stacktest.RootDir(t, "us", "eu", "ap"), regions: map[string]*client.Client{},
-		env:  append(os.Environ(), "LD_PRELOAD="+library, "GOMEMLIMIT="+stacktest.SoftMemoryLimit),
+		env:  append(os.Environ(), "LD_PRELOAD="+library, "GOMEMLIMIT="+stacktest.SoftMemoryLimit, "GOMAXPROCS=2"),
 		turn: time.Duration(setting(t, "PANGEA_TURN_SECONDS", 4)) * time.Second,
 	}
 	for _, edit := range append(edits, withDefaultRoundTrips) {
