@@ -92,7 +92,8 @@ func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []erro
 	}
 	defer release()
 	if r.kind == schedule.Batches && !r.continues {
-		defer time.AfterFunc(max(maxQueueTime-time.Since(r.admittedAt), targetQueueTime), r.refuseUnlessBegun).Stop()
+		refusal := time.AfterFunc(max(maxQueueTime-time.Since(r.admittedAt), targetQueueTime), r.refuseUnlessBegun)
+		defer refusal.Stop()
 	}
 	w.queues.push(r)
 	select {
