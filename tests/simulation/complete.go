@@ -74,6 +74,11 @@ func (w *World) noteBackupOnlyEntries(backup crdt.Vector) {
 			w.logEndsBeforeRestore = append(w.logEndsBeforeRestore, region.Position{Origin: log, Seq: known[log]})
 		}
 	}
+	for ref, deletions := range w.deletionPositions {
+		if slices.ContainsFunc(deletions, func(d region.Position) bool { return known[d.Origin] < d.Seq && d.Seq <= backup[d.Origin] }) && len(deletions) > 1 {
+			w.recordsAllowedToDiverge[ref] = true // The revived deletion wins where the tombstone of a later one is collected.
+		}
+	}
 }
 
 // existedOnlyInBackup reports whether entry existed only in a backup at some time.
