@@ -16,7 +16,6 @@ import (
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
-	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // newPrefetchingWorld returns two regions that prefetch every write and merge, and whose caches hold a few records. A
@@ -109,16 +108,16 @@ func racePrefetches(t *testing.T, w *regiontest.World, seed uint64) {
 	var others sync.WaitGroup
 	defer others.Wait()
 	defer stop()
-	for _, name := range []string{"us", "us", "eu"} {
+	for _, name := range []string{"us", "eu"} {
 		others.Go(func() { o.prefetchUntil(ctx, name) })
 	}
-	for step := range tier.Rounds(60, 300) {
+	for step := range 200 {
 		o.change(random, step)
-		if difference := o.difference("us"); difference != "" {
+		w.OK(t, "eu", "GET", "/counter/none", "", "X-Min-Version-Vector", w.Status(t, "us").Vector, "Prefer", "wait=30")
+		if difference := o.difference("eu") + o.difference("us"); difference != "" {
 			t.Fatalf("after step %d %s", step, difference)
 		}
 	}
-	regiontest.Eventually(t, regiontest.Timeout, func() string { return o.difference("eu") })
 	erase(t, w, "us", fmt.Sprintf(`{"prefixes":[%q]}`, prefix))
 	o.fields, o.count = nil, 0
 	erased := func() string { return o.difference("us") + o.difference("eu") }
