@@ -69,7 +69,7 @@ func (p *Plan) EndEntry() *region.Entry {
 // PlanWrite turns one write into events, and applies them to the in-memory rows. After any error other than
 // ErrPartialBatch the plan is unchanged.
 //
-// After the last write of the group commit, the caller must set each Result.Vector to p.VectorAfterCommit(), except in
+// After the last write of an entry, the caller must set each Result.Vector to p.VectorAfterCommit(), except in
 // replayed results of idempotent retries.
 func (p *Plan) PlanWrite(w *region.Write) (region.Result, error) {
 	if w.Op == region.AtomicBatch {

@@ -116,23 +116,6 @@ func (g *commitGroup) estimateSize(w *region.Write) int {
 	return n
 }
 
-// setResultVectors puts the version vector of the group commit into each write's result, including the results saved for
-// idempotent retries. It reports whether any new idempotency key must be saved.
-func (g *commitGroup) setResultVectors(p *state.Plan) (hasNewIdempotencyKey bool) {
-	vector := p.VectorAfterCommit()
-	for i := range g.writes {
-		if g.writes[i].result.Vector == nil {
-			g.writes[i].result.Vector = vector
-		}
-	}
-	for _, cell := range p.Rows.Idempotency {
-		if cell.New.KeyAlreadyUsed() && cell.New.Result.Vector == nil {
-			cell.New.Result.Vector, hasNewIdempotencyKey = vector, true
-		}
-	}
-	return hasNewIdempotencyKey
-}
-
 func (g *commitGroup) sendResults() {
 	for i := range g.writes {
 		m := &g.writes[i]

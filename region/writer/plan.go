@@ -34,7 +34,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 	if c.LocalEntries, err = w.planEntries(p, view, g.writes); err != nil {
 		return nil, err
 	}
-	if remembered := g.setResultVectors(p); !remembered && len(c.LocalEntries) == 0 && g.piggybackedMerge.empty() {
+	if remembered := setResultVectors(p, g.writes); !remembered && len(c.LocalEntries) == 0 && g.piggybackedMerge.empty() {
 		return nil, nil
 	}
 	return c, nil
@@ -49,6 +49,7 @@ func (w *Writer) planEntries(p *state.Plan, view position.View, writes []grouped
 	}
 	for i := range writes {
 		if rows >= w.cfg.RowsPerEntry && len(p.Entry.Events) > 0 {
+			setResultVectors(p, writes[:i])
 			add(p.EndEntry())
 		}
 		if w.planWrite(p, view, &writes[i]); errors.Is(writes[i].err, state.ErrPartialBatch) {
@@ -60,6 +61,24 @@ func (w *Writer) planEntries(p *state.Plan, view position.View, writes []grouped
 		add(&p.Entry)
 	}
 	return entries, nil
+}
+
+// setResultVectors puts the version vector of the current entry into each result that has none, including those saved
+// for idempotent retries. A response thus names the same entry as the write's event in the feed.
+// It reports whether any new idempotency key must be saved.
+func setResultVectors(p *state.Plan, writes []groupedWrite) (hasNewIdempotencyKey bool) {
+	vector := p.VectorAfterCommit()
+	for i := range writes {
+		if writes[i].result.Vector == nil {
+			writes[i].result.Vector = vector
+		}
+	}
+	for _, cell := range p.Rows.Idempotency {
+		if cell.New.KeyAlreadyUsed() && cell.New.Result.Vector == nil {
+			cell.New.Result.Vector, hasNewIdempotencyKey = vector, true
+		}
+	}
+	return hasNewIdempotencyKey
 }
 
 // appliedVectorAfter returns the region's applied vector as it will be once pendingProgress is committed.

@@ -26,7 +26,12 @@ func TestDoAll_ACommitHasEntriesThatFitIntoSlices(t *testing.T) {
 	r := newRig(t, func(c *writer.Config) { c.RowsPerEntry = 10 })
 	r.write(t)
 	atomic := region.Write{Op: region.AtomicBatch, BatchWrites: increments(25)}
-	fatal(t, doWrites(t.Context(), r, slices.Concat(increments(15), []region.Write{atomic}, increments(3))))
+	results, errs := r.writer.DoAll(t.Context(), slices.Concat(increments(15), []region.Write{atomic}, increments(3)))
+	for i, result := range results {
+		if at := result.Position; errs[i] != nil || result.Vector[at.Origin] != at.Seq {
+			t.Errorf("write %d is in entry %d, and has the vector %s: %v", i, at.Seq, result.Vector, errs[i])
+		}
+	}
 	records, err := r.store.ReadLog(t.Context(), r.tracker.Local().Origin, 1, 1<<20)
 	fatal(t, err)
 	var sizes []int
