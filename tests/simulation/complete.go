@@ -64,19 +64,28 @@ func (w *World) findEntryMissingFromWatermark(c region.WriteWatermarks, survivin
 }
 
 // noteBackupOnlyEntries records the entries that a backup is about to bring back although no current database has them.
-func (w *World) noteBackupOnlyEntries(backup crdt.Vector) {
+func (w *World) noteBackupOnlyEntries(backup *tables) {
 	known := crdt.Vector{}
 	for _, m := range w.machines {
 		known.Join(m.database.currentTables().storedVector())
 	}
-	for log, seq := range backup {
+	for log, seq := range backup.storedVector() {
 		if seq > known[log] {
 			w.logEndsBeforeRestore = append(w.logEndsBeforeRestore, region.Position{Origin: log, Seq: known[log]})
+			w.permitDivergenceOfDeletedRecords(backup.entriesFrom(log, known[log]+1))
 		}
 	}
-	for ref, deletions := range w.deletionPositions {
-		if slices.ContainsFunc(deletions, func(d region.Position) bool { return known[d.Origin] < d.Seq && d.Seq <= backup[d.Origin] }) && len(deletions) > 1 {
-			w.recordsAllowedToDiverge[ref] = true // The revived deletion wins where the tombstone of a later one is collected.
+}
+
+// permitDivergenceOfDeletedRecords exempts the records that revived entries change, if another entry has deleted them.
+// Only some regions may still have that tombstone.
+func (w *World) permitDivergenceOfDeletedRecords(revived []*region.Entry) {
+	for _, e := range revived {
+		for _, ev := range e.Events {
+			ref := region.Ref{Class: ev.Class(), Key: ev.Key}
+			if slices.ContainsFunc(w.deletionPositions[ref], func(d region.Position) bool { return d.Origin != e.Origin && d.Seq > e.Deps[d.Origin] }) {
+				w.recordsAllowedToDiverge[ref] = true
+			}
 		}
 	}
 }

@@ -144,7 +144,7 @@ func (w *World) restoreBackup(words []string) {
 	runs := m.runningProcess != nil
 	restored := m.restoredTables(words[1])
 	w.permitOverselling(m, words[1])
-	w.noteBackupOnlyEntries(m.backup.tables.storedVector())
+	w.noteBackupOnlyEntries(m.backup.tables)
 	w.noteDiskLoss(m, words[1] == "machine" || m.restoreLosesWrites())
 	if words[1] == "machine" {
 		w.lastMachineRestore = time.Now()
