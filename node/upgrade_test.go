@@ -17,7 +17,6 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
@@ -128,7 +127,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.Stop(t, "us")
 	was := w.QueryInt(t, "us", "select version from schema_version")
-	newer := w.QueryInt(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
+	newer := w.QueryInt(t, "us", "update schema_version set version = $1 returning version", 15)
 	w.StartWithoutWaiting(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {

@@ -58,6 +58,7 @@ type Report struct {
 	EligibleToLead        bool              `json:"able,omitempty"`     // the sender can be elected as a leader for handles (unique names)
 	ResignedTerms         map[string]uint64 `json:"resigned,omitempty"` // for each group of shards, the last term in which the sender resigned as leader; keyed by home region
 	NormalizesHandleNames bool              `json:"folds,omitempty"`    // the sender's build applies Unicode normalization to handles (unique names)
+	PacksPrefs            bool              `json:"packs,omitempty"`    // the sender's build can store a prefs record as one row
 	LeadershipProbe       uint64            `json:"ask,omitempty"`      // a number that peers send back at once, to confirm that they still accept the sender as leader; 0 from older builds
 }
 

@@ -26,6 +26,8 @@ type Store interface {
 	TextsNeedingGC(ctx context.Context, after string, limit int) ([]string, error)
 	EstimateGarbage(ctx context.Context, q store.GarbageQuery) (all, collectable int, err error)
 	PreloadTexts(ctx context.Context, keys ...string) (size int, err error)
+	NextToPack(ctx context.Context, limit int) (store.PackingStep, error)
+	FinishPackingStep(ctx context.Context, step store.PackingStep) error
 
 	FirstRetainedSeqs(ctx context.Context) (crdt.Vector, error)
 	DropLogPartitionsBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
@@ -96,6 +98,7 @@ func (c *Collector) Run(ctx context.Context, extraJobs ...Job) {
 		{Name: "released_handles", Interval: lowPriorityJobInterval, Step: (&releasedHandleJob{txRunner: c.newTxRunner()}).step},
 		{Name: "texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).step},
 		{Name: "edited_texts", Interval: time.Second, Step: (&textTombstoneJob{txRunner: c.newTxRunner()}).collectHeavilyEdited},
+		{Name: "packing", Interval: time.Second, Step: (&packingJob{txRunner: c.newTxRunner()}).step},
 	}, extraJobs))
 }
 

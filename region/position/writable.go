@@ -44,6 +44,12 @@ func (v View) PeersWithoutFeature(feature region.FeatureCheck) []string {
 	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastSeen.IsZero() && !feature(&p.lastReport) }))
 }
 
+// PeersThatMayNotPack returns the peers that are not known to run a build that packs prefs. While there are any, this
+// region keeps a database that their build can open.
+func (v View) PeersThatMayNotPack() []string {
+	return peerNames(v.peersWhere(func(p *peer) bool { return !p.lastReport.PacksPrefs }))
+}
+
 // upgradeHintIfPeerIsNewer returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
 // otherwise.
 func (v View) upgradeHintIfPeerIsNewer(name string) string {

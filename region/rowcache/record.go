@@ -34,7 +34,7 @@ func copyWith[R any](clone func(R) R, value R) R {
 	return clone(value)
 }
 
-// Row is one tag or field of a key. Name is empty in classes that have a single row per key.
+// Row is one tag or field of a key. A row with an empty name is the only row of its key, and replaces all others.
 type Row[R any] = state.NamedRow[R]
 
 // Rows maps keys to all of their rows, sorted by name.

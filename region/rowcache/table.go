@@ -13,8 +13,8 @@ const (
 	maxRecordBytes = 192 << 10
 	// keyOverheadBytes is the memory in bytes that a cached key uses in addition to the key string.
 	keyOverheadBytes = 160
-	// maxWholeRecordLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
-	maxWholeRecordLoads = 16
+	// MaxWholeRecordLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
+	MaxWholeRecordLoads = 16
 )
 
 // Table caches the rows of one class. It holds either all rows of a key or none, and also knows which keys have no
@@ -78,11 +78,7 @@ func (t *Table[K, R]) FillFromCache(readSet map[K]*state.RowChange[R]) (missing 
 		m := t.memberOfKey(name)
 		s := t.records[m.Key]
 		o, known := t.contentOf(s, m.Key)
-		if isHit := s != nil && !s.tooLarge && (s.lastCommit != 0 || s.reused); isHit {
-			t.cache.stats.Hits++
-		} else if s != nil || !known {
-			t.cache.stats.Misses++
-		}
+		t.countLookup(s, known)
 		if known && !o.tooLarge {
 			row := o.get(m.Name)
 			cell.Old, cell.New = row, copyWith(t.valueOps.CloneForWrite, row)
@@ -97,9 +93,18 @@ func (t *Table[K, R]) FillFromCache(readSet map[K]*state.RowChange[R]) (missing 
 	if !t.oneRowPerKey {
 		slices.Sort(missing.KeysToLoadFully)
 		missing.KeysToLoadFully = slices.Compact(missing.KeysToLoadFully)
-		missing.KeysToLoadFully = missing.KeysToLoadFully[:min(len(missing.KeysToLoadFully), maxWholeRecordLoads)]
+		missing.KeysToLoadFully = missing.KeysToLoadFully[:min(len(missing.KeysToLoadFully), MaxWholeRecordLoads)]
 	}
 	return missing
+}
+
+// countLookup counts a lookup of the writer as a hit or a miss.
+func (t *Table[K, R]) countLookup(s *recordSlot[R], known bool) {
+	if isHit := s != nil && !s.tooLarge && (s.lastCommit != 0 || s.reused); isHit {
+		t.cache.stats.Hits++
+	} else if s != nil || !known {
+		t.cache.stats.Misses++
+	}
 }
 
 // MemberNames returns the sorted names of all rows of key, and reports whether they are cached. Only the writer may call it.
@@ -118,8 +123,18 @@ func (t *Table[K, R]) MemberNames(key string) (names []string, known bool) {
 func (t *Table[K, R]) SharedRows(key string) (rows []Row[R], cached, tooLarge bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	o, known := t.get(key)
+	s := t.records[key]
+	o, known := t.contentOf(s, key)
+	t.countLookup(s, known)
 	return o.rows, known && !o.tooLarge, o.tooLarge
+}
+
+// Put caches all rows of key, and returns false if they are too many or too large. Only the writer may call it.
+func (t *Table[K, R]) Put(key string, rows []Row[R]) bool {
+	t.cache.mu.Lock()
+	defer t.cache.mu.Unlock()
+	defer t.cache.shrink()
+	return !t.put(t.records[key], key, t.newRecord(rows)).tooLarge
 }
 
 // FillMissing completes a transaction's read set with the rows that were read from the database after cache misses. It
@@ -154,6 +169,9 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 			t.existingKeys.recordDeletion()
 		} else if n > 0 && len(o.rows) == 0 {
 			t.existingKeys.add(m.Key)
+		}
+		if m.Name == "" && n > 0 && (len(o.rows) != 1 || o.rows[0].Name != "") {
+			o, known = cachedRecord[R]{}, true
 		}
 		if known || t.oneRowPerKey {
 			t.put(s, m.Key, t.withRow(o, m.Name, cell.New)).noteCommit(t.cache.commits)

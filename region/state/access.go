@@ -73,7 +73,7 @@ func (r *Rows) Accesses() (all []Access) {
 	members := r.memberNames()
 	for class, lifecycles := range r.Lifecycles {
 		for key := range lifecycles {
-			a := Access{Ref: region.Ref{Class: class, Key: key}, WritesLifecycle: r.IndexChange == nil, ReadsWhole: r.Sweep.Class == class}
+			a := Access{Ref: region.Ref{Class: class, Key: key}, WritesLifecycle: r.IndexChange == nil && !r.RewritesPrefs, ReadsWhole: r.Sweep.Class == class || r.RewritesPrefs}
 			for _, name := range members[a.Ref] {
 				a.Members = append(a.Members, region.Field{Name: name})
 			}

@@ -49,7 +49,7 @@ func (r *Rows) purgedRowLimit() int { return cmp.Or(r.Context.MaxPurgedRowsPerTx
 // MemberLister lists the names of the stored tags or fields of records, including soft-deleted ones.
 type MemberLister interface {
 	// FirstMembers returns the first tags or field names of each record in sorted order, up to the limit given for that
-	// record.
+	// record. It may raise the limit of a record that is cheap to load and delete as a whole.
 	FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error)
 	// FieldsAfter returns the fields of the given prefs records that were written after the given log positions. Writes
 	// from logs that the vector omits are ignored. It also returns the fields that have an entry in

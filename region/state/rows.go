@@ -113,6 +113,9 @@ type Rows struct {
 	// IndexChange is set if the transaction creates, builds or drops an index. It must then change no rows.
 	IndexChange *index.Change
 
+	// RewritesPrefs asks the store to write the prefs records in Lifecycles again, unchanged, if that saves space.
+	RewritesPrefs bool
+
 	// NewestAppliedFormat is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
 	// commit, only builds that read this format can use the database.
 	NewestAppliedFormat format.Version

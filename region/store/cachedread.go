@@ -39,19 +39,12 @@ func (s *Store) cachedItem(ref region.Ref) (item region.Item, ok bool) {
 	add := func(name, value string) {
 		item.Exists, item.Members = true, append(item.Members, region.Field{Name: name, Value: value})
 	}
-	addRegister := func(name string, r crdt.Register) {
-		if lifecycle.IsFieldSoftDeleted(r) {
-			return
-		}
-		if item.Exists, item.ETag = true, item.ETag.With(name, r); !r.Null {
-			add(name, r.Value)
-		}
-	}
 	switch ref.Class {
 	case region.Profile:
-		ok = c.profile.cache.ReadInView(ref.Key, addRegister)
+		ok = c.profile.cache.ReadInView(ref.Key, func(name string, r crdt.Register) { addRegister(&item, &lifecycle, name, r) })
 	case region.Prefs:
-		ok = c.prefs.cache.ReadInView(ref.Key, addRegister)
+		var damage error
+		ok = c.prefs.cache.ReadInView(ref.Key, func(name string, r crdt.Register) { damage = addPrefsRow(&item, &lifecycle, name, r) }) && damage == nil
 	case region.Counter:
 		ok = c.counter.cache.ReadInView(ref.Key, func(_ string, shares crdt.Shares) {
 			if shares.Exists() {

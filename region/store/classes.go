@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"slices"
 	"strings"
@@ -10,7 +11,6 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
-	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -20,7 +20,7 @@ type dataClassStores struct {
 	profile *classTable[string, crdt.Register]
 	counter *classTable[string, crdt.Shares]
 	tags    *classTable[state.Member, crdt.Dots]
-	prefs   *classTable[state.Member, crdt.Register]
+	prefs   prefsStore
 	handle  handleStore
 	text    *textStore
 	stock   *classTable[string, crdt.Stock]
@@ -29,7 +29,7 @@ type dataClassStores struct {
 }
 
 func newDataClassStores(s *Store) dataClassStores {
-	c := dataClassStores{newProfileTable(s), newCounterTable(s), newTagTable(s), newPrefsTable(s), newHandleStore(s), newTextStore(s), newStockTable(s), map[region.Class]*lifecycleTable{}}
+	c := dataClassStores{newProfileTable(s), newCounterTable(s), newTagTable(s), newPrefsStore(s), newHandleStore(s), newTextStore(s), newStockTable(s), map[region.Class]*lifecycleTable{}}
 	for _, class := range region.Classes() {
 		if class.Deletable() {
 			c.lifecycles[class] = newLifecycleTable(s, class)
@@ -65,10 +65,10 @@ type dataClassStore interface {
 
 // tableLayout holds the table name and SQL fragments of one data class, from which class-independent queries are built.
 type tableLayout struct {
-	class     region.Class
-	table     string // table name; the table must have a column "key" if its keys can be pinned to a region
-	keyColumn string // name of the key column; "" means "key"
-	createSQL string // DDL that runs outside the migrations, so that older builds can still open the database
+	class       region.Class
+	table       string // table name; the table must have a column "key" if its keys can be pinned to a region
+	keyColumn   string // name of the key column; "" means "key"
+	packedTable string // a second table, with one row for each small record, or ""
 	// minSchemaVersion is the schema version that the database gets when this table's first row is written. Older builds,
 	// whose snapshots would omit the table, then refuse to open the database.
 	minSchemaVersion           int32
@@ -86,13 +86,12 @@ type tableLayout struct {
 
 func (l *tableLayout) layout() *tableLayout { return l }
 
-// maxSchemaVersion returns the newest schema version that this build supports.
-func (c *dataClassStores) maxSchemaVersion() (version int32) {
-	version = schemaVersionFor(format.Newest)
-	for _, class := range c.all() {
-		version = max(version, class.layout().minSchemaVersion)
+// storedKeysSQL returns a relation with the key of each stored row.
+func (l *tableLayout) storedKeysSQL() string {
+	if l.packedTable == "" {
+		return l.table
 	}
-	return version
+	return fmt.Sprintf("(select key from %s union all select key from %s) %[2]s", l.table, l.packedTable)
 }
 
 // joinSQLFragments calls fragment with the table layout of each data class, and joins the non-empty results with sep.

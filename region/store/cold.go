@@ -93,10 +93,7 @@ func (s *Store) IsCold() bool { return s.cold.isCold() }
 // sendReads runs the queries of b on a connection of the pool, as a sample for the coldDetector if isSample is true.
 func (s *Store) sendReads(ctx context.Context, b *pgx.Batch, isSample bool) error {
 	if isSample {
-		tables := []string{"life", "idempotency"}
-		for _, class := range s.classes.all() {
-			tables = append(tables, class.layout().table)
-		}
+		tables := append(s.recordTables(), "idempotency")
 		for _, ix := range s.Indexes() {
 			tables = append(tables, indexTable(ix.ID))
 		}

@@ -58,7 +58,12 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	batch := &w.batch
 	batch.Reset()
 	w.queueLogHeadUpdate(batch, next)
-	version := w.queueRowWrites(batch, c.Rows)
+	stored, err := w.prefsTxOf(c.Rows).toStoredRows(ctx, w.conn, batch)
+	w.prefs = prefsTx{}
+	if err != nil {
+		return err
+	}
+	version := w.queueRowWrites(batch, stored)
 	changedIndexes := w.queueIndexWrites(batch, c.Rows)
 	queueLedgerDelta(batch, c.LedgerDelta)
 	queueEntryInserts(batch, c.entries())
@@ -74,7 +79,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	}
 	w.store.setSizes.Update(c.Rows, next.CommitCount)
 	w.schemaVersion = version
-	w.store.cache.Update(c.Rows, w.appliedVectorAfter(c, next))
+	w.store.cache.Update(stored, w.appliedVectorAfter(c, next))
 	w.publishDurableLogHead(next)
 	maps.Copy(w.positions, c.Positions)
 	return nil

@@ -34,14 +34,6 @@ func (s *Store) FindErasable(ctx context.Context, class region.Class, spans regi
 	return s.queryErasable(ctx, s.classes.layoutOf(class).findErasableSQL(), spans.Keys, after, limit)
 }
 
-// createClaimantIndex indexes unique names by their holder. It also drops the index that older builds created for this
-// purpose. If the table is in use, the drop is left to the next start.
-const createClaimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
-create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
-end if;
-begin drop index if exists handle_claimant; exception when lock_not_available then null; end;
-end $$`
-
 // HandlesByClaimant returns up to limit handles (unique names) whose holder's ID is in one of the given ranges, ordered
 // by holder and name. after is the last handle of the previous page.
 func (s *Store) HandlesByClaimant(ctx context.Context, spans []region.KeyRange, after region.ErasureMatch, limit int) ([]region.ErasureMatch, error) {
@@ -67,7 +59,7 @@ func (l *tableLayout) findErasableSQL() string {
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
 			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.selectKeysSQL, lifecycle, whereIsExpiryRow, valuesInKeyRangesSQL(l.table+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
+		l.selectKeysSQL, lifecycle, whereIsExpiryRow, valuesInKeyRangesSQL(l.storedKeysSQL()+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
 }
 
 func erasableHandlesSQL() string {
@@ -127,18 +119,24 @@ func (s *Store) OldestUnerasableRows(ctx context.Context) (l OldestUnerasableRow
 // AnalyzeTables runs ANALYZE to replace the sample keys and values in pg_stats, which may include erased data. Postgres
 // keeps the old samples of an empty table.
 func (s *Store) AnalyzeTables(ctx context.Context) error {
-	tables := []string{"life", "conflicts", "idempotency", "erasure"}
-	for _, class := range s.classes.all() {
-		tables = append(tables, class.layout().table)
-	}
+	tables := append(s.recordTables(), "conflicts", "idempotency", "erasure")
 	rows, _ := s.pool.Query(ctx, `select distinct c.oid::regclass::text from pg_class c join pg_stats on tablename = relname and schemaname = current_schema()
 		where (c.oid = any($1::text[]::regclass[]) or c.oid in (select relid from pg_partition_tree('entry')))
 			and (most_common_vals is not null or histogram_bounds is not null)`, tables)
 	sampled, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	for _, table := range sampled {
 		if err == nil {
-			_, err = s.pool.Exec(ctx, "analyze "+table)
+			_, err = s.pool.Exec(ctx, analyzeSQL(table), pgx.QueryExecModeSimpleProtocol)
 		}
 	}
 	return wrapUnavailable("renew the planner's statistics", err)
+}
+
+// analyzeSQL returns a transaction that analyzes table. Packing often empties prefs_field, so that table gets a row for
+// the duration.
+func analyzeSQL(table string) string {
+	if table != "prefs_field" {
+		return "analyze " + table
+	}
+	return "insert into prefs_field values ('', '-', '0', 0, '', 0, 0); analyze prefs_field; delete from prefs_field where key = ''"
 }

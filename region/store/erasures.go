@@ -16,21 +16,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// createErasureTable creates the erasure table, and the indexes for finding the data to erase. It leaves the schema
-// version unchanged; the first erasure raises the version.
-const createErasureTable = `do $$ begin if to_regclass('erasure') is null then
-create table erasure (
-	id    text collate "C" primary key,
-	stage smallint not null,                               -- 1 deleting, 2 aging, 3 erased
-	since timestamptz not null default clock_timestamp(),  -- when this database learned of the stage
-	state text not null                                    -- JSON; it has the subject in stage 1 only
-);
-create index erasure_waiting on erasure (stage, since, id) where stage < 3;
-create index handle_released on handle (name) where ` + whereHandleReleased + `;
-create index conflicts_key on conflicts (key collate "C");
-create index conflicts_handles on conflicts (id) where class = 'handle';
-end if; end $$`
-
 // Erasure is the stored progress of one request to permanently erase data: a row of the table "erasure".
 type Erasure struct {
 	ID             string

@@ -13,6 +13,15 @@ import (
 
 // LoadReadSet fills rows with the rows that a transaction has asked to read, from the cache or the database.
 func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
+	err := w.loadReadSet(ctx, rows)
+	if err != nil {
+		w.prefs = prefsTx{}
+	}
+	return err
+}
+
+func (w *Session) loadReadSet(ctx context.Context, rows *state.Rows) error {
+	prefs := w.prefsTxOf(rows)
 	if err := rows.AddRequestedMembersToReadSet(recordMemberLister{w, ctx}); err != nil {
 		return err
 	}
@@ -27,10 +36,11 @@ func (w *Session) LoadReadSet(ctx context.Context, rows *state.Rows) error {
 	w.store.classes.queueGCSweepReads(batch, rows)
 	queueReadIdempotency(batch, rows.Idempotency)
 	queueReadErasures(batch, rows.Erasures)
-	if batch.Len() > 0 {
+	for again := prefs.queueReads(batch); batch.Len() > 0; again = again && prefs.queueReads(batch) {
 		if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
 			return wrapUnavailable("read the rows of a group", err)
 		}
+		batch = &pgx.Batch{}
 	}
 	return w.loadWholePrefs(ctx, rows.WholePrefs)
 }
@@ -43,13 +53,14 @@ type recordMemberLister struct {
 }
 
 // FieldsAfter lists the map fields that may survive a deletion of the given records. A field qualifies if its write is
-// not covered by the version vector after, or if it has an overwritten value that could be revived.
+// not covered by the version vector after, or if it has an overwritten value that could be revived. FirstMembers
+// lists all fields of a packed record anyway.
 func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {
 		logs, seqs = append(logs, log.String()), append(seqs, seq)
 	}
-	found, _ := w.conn.Query(w.ctx, `select key, field from prefs join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1::text[])
+	found, _ := w.conn.Query(w.ctx, `select key, field from prefs_field join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1::text[])
 		union all select key, substr(part, length($5) + 1) from unnest($1) wanted,
 			lateral (select * from life where class = $4 and key = wanted offset 0) life where starts_with(part, $5)`,
 		keys, logs, seqs, region.Prefs.String(), state.RevivableWriteRowPrefix)
@@ -60,8 +71,11 @@ func (w recordMemberLister) FieldsAfter(keys []string, after crdt.Vector) ([]sta
 // FirstMembers returns the first tag or field names of each record in limits, up to that record's limit. It queries
 // only the records that are not cached.
 func (w recordMemberLister) FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error) {
+	if err := w.raiseLimitsOfPackedRecords(limits); err != nil {
+		return nil, err
+	}
 	names, classes := map[region.Ref][]string{}, &w.store.classes
-	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.MemberNames, region.Prefs: classes.prefs.cache.MemberNames}
+	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.MemberNames, region.Prefs: w.prefs.fieldNames}
 	keys, counts := map[region.Class][]string{}, map[region.Class][]int64{}
 	for ref, n := range limits {
 		if all, known := cached[ref.Class](ref.Key); known {
@@ -81,6 +95,22 @@ func (w recordMemberLister) FirstMembers(limits map[region.Ref]int) (map[region.
 	return names, nil
 }
 
+// raiseLimitsOfPackedRecords makes a deletion load, and thus drop, all fields of a packed record.
+func (w recordMemberLister) raiseLimitsOfPackedRecords(limits map[region.Ref]int) error {
+	for ref := range limits {
+		if ref.Class == region.Prefs {
+			w.prefs.record(ref.Key)
+		}
+	}
+	err := w.prefs.readRecords(w.ctx, w.conn)
+	for ref := range limits {
+		if ref.Class == region.Prefs && !w.prefs.records[ref.Key].packed.Empty() {
+			limits[ref] = max(limits[ref], maxPackedFields+1)
+		}
+	}
+	return err
+}
+
 // LiveMembers implements state.MemberLister.
 func (w recordMemberLister) LiveMembers(refs []region.Ref, limit, maxBytes int, visit func(*state.Row)) error {
 	keys, batch := map[region.Class][]string{}, &pgx.Batch{}
@@ -98,10 +128,14 @@ func (w recordMemberLister) LiveMembers(refs []region.Ref, limit, maxBytes int, 
 	})
 	batch.Queue(`select key, field, value, stamp, origin, seq, ordinal from unnest($1::text[]) wanted cross join lateral (
 		select *, sum(octet_length(value)) over (order by field rows unbounded preceding) - octet_length(value) as bytes_before
-		from prefs where key = wanted and value is not null and `+whereNotDeleted(region.Prefs, "prefs")+` order by field limit $2) f
-		where bytes_before <= $3`, keys[region.Prefs], limit, maxBytes).Query(func(rows pgx.Rows) error {
-		return scanRegisters(rows, func(key, field string, r crdt.Register) error {
-			visit(&state.Row{Class: region.Prefs, Key: key, MemberName: field, Register: r})
+		from prefs_field where key = wanted and value is not null and `+whereNotDeleted(region.Prefs, "prefs_field")+` order by field limit $2) f
+		where bytes_before <= $3 union all `+selectPackedRows+` where key = any($1)`, keys[region.Prefs], limit, maxBytes).Query(func(rows pgx.Rows) error {
+		visited := map[string]int{}
+		return scanFields(rows, func(key, field string, r crdt.Register) error {
+			if !r.Null && visited[key] < limit {
+				visited[key]++
+				visit(&state.Row{Class: region.Prefs, Key: key, MemberName: field, Register: r})
+			}
 			return nil
 		})
 	})

@@ -15,13 +15,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// addHandleReservationColumnSQL adds the column that records which atomic batch has reserved a unique name. The schema version is
-// raised only by the first reservation.
-const addHandleReservationColumnSQL = `do $$ begin if to_regclass('handle_reserved') is null then
-alter table handle add column reserved text collate "C";
-create index handle_reserved on handle (reserved) where reserved is not null;
-end if; end $$`
-
 // whereHandleReleased is the SQL condition for the tombstones of handles (unique names): rows that are neither claimed nor
 // reserved.
 const whereHandleReleased = "claimant is null and reserved is null"
@@ -38,7 +31,7 @@ type handleStore struct {
 func newHandleStore(s *Store) handleStore {
 	return handleStore{&classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
-			class: region.Handle, table: "handle", keyColumn: "name", createSQL: addHandleReservationColumnSQL, rowsCountAsSurvivingWrites: true,
+			class: region.Handle, table: "handle", keyColumn: "name", rowsCountAsSurvivingWrites: true,
 			selectKeysSQL:          "select name as key from handle where claimant is not null",
 			selectRecordContentSQL: "select '', claimant from handle where name = wanted and claimant is not null",
 			selectForReportViewSQL: "select name as key, claimant as value from handle where claimant is not null",

@@ -14,14 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// The catalog does not raise the schema version, so a build that knows no indexes can open the database. Its commits
-// leave a session in log_head.writer that index_catalog does not list.
 const (
-	createIndexCatalog = `create table if not exists index_catalog (
-		one      boolean primary key default true check (one),
-		indexes  json   not null,
-		sessions uuid[] not null  -- the indexes are current if one of these writer sessions committed last
-	)`
 	saveIndexCatalog = `insert into index_catalog (indexes, sessions) values ($1, $2)
 		on conflict (one) do update set indexes = excluded.indexes, sessions = excluded.sessions`
 
@@ -52,11 +45,8 @@ func (s *Store) Indexes() index.Catalog { return *s.indexes.Load() }
 // loadIndexes reads the catalog, and marks the indexes as stale if an older build has written since.
 func (w *Session) loadIndexes(ctx context.Context) error {
 	catalog, current := index.Catalog{}, false
-	_, err := w.conn.Exec(ctx, createIndexCatalog)
-	if err == nil {
-		err = w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) or $2 = any(sessions) from index_catalog",
-			w.previousSessionID, sessionAlias(w.previousSessionID)).Scan(&catalog, &current)
-	}
+	err := w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) or $2 = any(sessions) from index_catalog",
+		w.previousSessionID, sessionAlias(w.previousSessionID)).Scan(&catalog, &current)
 	if !current {
 		catalog = catalog.Invalidated()
 	}

@@ -70,7 +70,7 @@ func (s *Store) readIndex(ctx context.Context, scan index.Scan, counts bool, fil
 // record, a record that is pinned elsewhere, or a soft-deleted tag. There are usually none, which the query checks once.
 // The lateral join keeps Postgres from planning a parallel scan.
 func (l *tableLayout) selectEntriesSQL(table string, descending bool) string {
-	visible := fmt.Sprintf("(coalesce((select min(value) from life where %s) > $3, true) or coalesce((%s) > $3, true))", whereIsExpiryRow, l.expirySQL("e.key"))
+	visible := l.isUnexpiredSQL("e.key", "$3")
 	visible += ` and ((select $5::jsonb = '{}') or coalesce((select $5 ->> left(e.key, n) = $6
 		from unnest(array(select distinct length(prefix) from jsonb_object_keys($5) prefix order by 1 desc)) n where $5 ? left(e.key, n) limit 1), true))`
 	if l.class == region.Tags {

@@ -10,17 +10,21 @@ import (
 	"github.com/pangea-db/pangea/region/index"
 )
 
-// selectPrefsSources lists up to $3 prefs records with the prefix $2 after the key $1, with one index lookup for each key.
+// selectPrefsSources lists up to $3 prefs records with the prefix $2 after the key $1, with an index lookup for each unpacked one.
 // The size estimates what the writer loads: the indexed fields $4, and the first fields, which it tries to cache.
-const selectPrefsSources = `with recursive page(found, n) as (
-		select (select min(key) from prefs where key > $1 and key >= $2), 1
+const selectPrefsSources = `with recursive packed as materialized (
+		select key, 64 + octet_length(fields) as bytes from prefs_packed where key > $1 and key >= $2 order by key limit $3
+	), page(found, n) as (
+		select (select min(key) from prefs_field where key > $1 and key >= $2), 1
 		union all
-		select (select min(key) from prefs where key > found), n + 1 from page where n < $3 and starts_with(found, $2)
+		select (select min(key) from prefs_field where key > found), n + 1 from page where n < $3 and starts_with(found, $2)
+			and (found < (select max(key) from packed having count(*) = $3)) is not false
 	) select found, '', (select sum(64 + coalesce(octet_length(value), 0)) from (
-		(select value from prefs where key = found order by field limit 256)
+		(select value from prefs_field where key = found order by field limit 256)
 		union all
-		select (select value from prefs where key = found and field = name) from unnest($4::text[]) name) loaded)
-	from page where starts_with(found, $2) order by n`
+		select (select value from prefs_field where key = found and field = name) from unnest($4::text[]) name) loaded)
+	from page where starts_with(found, $2)
+	union all select key, '', bytes from packed where starts_with(key, $2) order by 1 limit $3`
 
 // IndexSourceRows returns up to limit stored rows that d covers, starting after the given one. They include the rows of
 // deleted records. A prefs record is listed once, and a tag or counter once for each log that has written it.
@@ -57,7 +61,7 @@ func (s *Store) indexSourceQuery(d index.Definition, after index.SourceRow, limi
 // LastIndexSourceKey returns the highest key of the rows that IndexSourceRows lists, or "" if there are none.
 func (s *Store) LastIndexSourceKey(ctx context.Context, d index.Definition) (key string, err error) {
 	from, below := region.Range{Prefix: d.Prefix}.Bounds()
-	query, args := "select coalesce(max(key), '') from "+s.classes.layoutOf(d.Class).table+" where key >= $1", []any{from}
+	query, args := "select coalesce(max(key), '') from "+s.classes.layoutOf(d.Class).storedKeysSQL()+" where key >= $1", []any{from}
 	if below != "" {
 		query, args = query+" and key < $2", append(args, below)
 	}

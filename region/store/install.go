@@ -32,10 +32,10 @@ func (w *Session) BeginSnapshotInstall(ctx context.Context) (*SnapshotInstallTx,
 		return nil, wrapUnavailable("begin installing a snapshot", err)
 	}
 	w.store.cache.Clear() // The snapshot may change any row.
+	w.prefs = prefsTx{}
 	j := &SnapshotInstallTx{session: w, tx: tx}
 	batch := &bulk.Batch{}
 	w.queueLogHeadUpdate(batch, w.head)
-	batch.Queue(enableSeqScan)
 	if err := j.send(ctx, batch); err != nil {
 		j.Rollback(ctx)
 		return nil, err
@@ -54,7 +54,12 @@ func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
 // WriteRows stores rows that were merged with the snapshot, and adds ledgerDelta to the audit counts of writes.
 func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, ledgerDelta *state.LedgerDelta) error {
 	batch := &bulk.Batch{}
-	j.session.queueRowWrites(batch, rows)
+	prefs := prefsTx{store: j.session.store.classes.prefs, rows: rows}
+	stored, err := prefs.toStoredRows(ctx, j.tx.Conn(), batch)
+	if err != nil {
+		return err
+	}
+	j.session.queueRowWrites(batch, stored)
 	j.maxRowFormat = max(j.maxRowFormat, rows.NewestAppliedFormat)
 	queueLedgerDelta(batch, ledgerDelta)
 	return j.send(ctx, batch)
@@ -90,6 +95,7 @@ func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]reg
 	queuePositionUpserts(batch, logs)
 	batch.Queue("update log_head set clock = $1", maxPurgedStamp)
 	indexes := w.queueIndexCatalog(batch, w.indexes.Invalidated()) // WriteRows does not update entries.
+	batch.Queue(enableSeqScan)
 	batch.Queue(w.store.classes.reconcileLedgerSQL(), w.head.Origin.Region)
 	if err := j.send(ctx, batch); err != nil {
 		return err

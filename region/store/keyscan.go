@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -50,13 +51,13 @@ func (t *classTable[K, R]) readKeys(ctx context.Context, after string) (keys []s
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	b := &pgx.Batch{}
-	b.Queue(fmt.Sprintf("select key from %s where key > $1 order by key limit %d", t.table, keyScanPageSize), after).Query(func(rows pgx.Rows) (err error) {
+	b.Queue(fmt.Sprintf("select key from %s where key > $1 order by key limit %d", t.storedKeysSQL(), keyScanPageSize), after).Query(func(rows pgx.Rows) (err error) {
 		keys, err = pgx.CollectRows(rows, pgx.RowTo[string])
 		return err
 	})
 	if after == "" {
 		name := t.table[strings.LastIndexByte(t.table, ' ')+1:] // The subquery of lifecycles has the name of their table.
-		b.Queue("select reltuples::bigint from pg_class where oid = to_regclass($1)", name).QueryRow(func(row pgx.Row) error { return row.Scan(&totalRows) })
+		b.Queue("select sum(reltuples)::bigint from pg_class where oid = any($1::text[]::regclass[])", []string{t.store.baseTable(name), cmp.Or(t.packedTable, name)}).QueryRow(func(row pgx.Row) error { return row.Scan(&totalRows) })
 	}
 	err = t.store.readDurable(ctx, b, false)
 	return keys, totalRows, err

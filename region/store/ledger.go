@@ -19,7 +19,7 @@ func (c *dataClassStores) liveRowsCTE() string {
 		if !l.rowsCountAsSurvivingWrites {
 			return ""
 		}
-		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %s group by origin", l.class, l.table)
+		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %[1]s group by origin", l.class) // The relation prefs has the fields of both layouts.
 	}) + ")"
 }
 

@@ -6,33 +6,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createLifecycleTable creates the table "life", which stores tombstones and expiry times. It also adds the columns
-// that deleting a counter needs. The schema version is raised only by the first deletion.
-const createLifecycleTable = `do $$ begin if to_regclass('life') is null then
-create table life (
-	class   text collate "C" not null,
-	key     text collate "C" not null,
-	part    text collate "C" not null,  -- 'expires', 'emptied', 'deleted:', 'expired:' or 'cleared:' and a log, or 'shadow:' and a field
-	value   text collate "C",
-	stamp   bigint not null,
-	origin  text   not null,
-	seq     bigint not null,
-	ordinal bigint not null,
-	primary key (class, key, part)
-);
-create index life_ends on life (value, class, key) where ` + whereIsExpiryRow + `;
-create index life_tombstones on life (class, key) where ` + whereTombstone + `;
-alter table counter
-	add column born    bigint not null default 0,  -- entry of the share's first write
-	add column taken_p bigint not null default 0,  -- what deletions have taken of it
-	add column taken_n bigint not null default 0,
-	add column ended   text;                       -- entries that took all of it
-create or replace view counter_value as
-	select key, sum(p - n) as value from counter where ended is null group by key;
-create or replace view tag_members as
-	select key, array_agg(distinct tag order by tag) as tags from tags where ` + whereTagNotDeleted + ` group by key;
-end if; end $$`
-
 const (
 	// whereIsExpiryRow is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
 	whereIsExpiryRow = "part = 'expires' and value is not null"

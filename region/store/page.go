@@ -1,17 +1,13 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
-	"strconv"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 )
@@ -132,111 +128,7 @@ func (s *Store) readPageInSlot(ctx context.Context, slots semaphore, maxCountedR
 	return p, err
 }
 
-// listKeys returns the keys of up to r.Limit+1 records that are neither deleted nor expired. It gives up after skipping
-// r.MaxSkippedRows rows, and then returns the last examined key as stoppedAt.
-//
-// It finds each key by a separate index lookup, because a scan would read every row of a record with many tags or
-// fields.
-func (l *tableLayout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
-	from, below := r.Bounds()
-	within, args := "key >= $3", []any{r.Limit, r.MaxSkippedRows, from, string(region.ExpiryAt(r.Now))}
-	if below != "" {
-		within, args = within+" and key < $5", append(args, below)
-	}
-	order, beyond := "asc", " and key > found"
-	if r.Descending {
-		order, beyond = "desc", " and key < found"
-	}
-	rows, _ := tx.Query(ctx, fmt.Sprintf(`with recursive page(found, visible, listed, skipped) as (
-			select key, hidden = 0, (hidden = 0)::int, hidden from (%s) step
-			union all
-			select key, hidden = 0, listed + (hidden = 0)::int, skipped + hidden from page, lateral (%s) step
-			where listed <= $1 and skipped < $2
-		) select found, visible from page where visible or skipped >= $2 order by listed, skipped`,
-		l.nextKeySQL(within, order), l.nextKeySQL(within+beyond, order)), args...)
-	var key string
-	var visible bool
-	_, err = pgx.ForEachRow(rows, []any{&key, &visible}, func() error {
-		if visible {
-			keys = append(keys, key)
-		} else {
-			stoppedAt = key
-		}
-		return nil
-	})
-	return keys, stoppedAt, err
-}
-
-// nextKeySQL returns a query for the first key that satisfies where, and for the number of rows that a listing skips at
-// that key:
-//
-//   - 0 for a live record;
-//   - 1 for a record that has expired by the time $4;
-//   - the row count, capped at $2, for a deleted record.
-//
-// For speed, OFFSET 0 makes Postgres compute that number once, and the materialized CTE reads the tombstones once.
-func (l *tableLayout) nextKeySQL(where, order string) string {
-	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.keyColumn, "key"), l.table)
-	return fmt.Sprintf(`select key, case
-			when (%[1]s) <= $4 then 1
-			when (with life as materialized (select * from life where class = '%[6]s' and key = next.key)
-				select true from (%[2]s) keys where key = next.key limit 1) then 0
-			else (select count(*) from (select from %[3]s where key = next.key limit $2) counted)
-		end as hidden from (select key from %[3]s where %[4]s order by key %[5]s limit 1) next offset 0`,
-		l.expirySQL("next.key"), l.selectKeysSQL, rows, where, order, l.class)
-}
-
 // expirySQL returns a query for the expiry of the record named by the SQL expression key.
 func (l *tableLayout) expirySQL(key string) string {
 	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
-}
-
-// readRecords reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
-// maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
-func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, bytesLeft int, err error) {
-	versionsSQL := "''"
-	if l.hasETag {
-		versionsSQL = "string_agg(concat_ws(' ', stamp, origin, ordinal), ' ' order by name) filter (where content is not null)"
-	}
-	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents, versions) as (
-			select 0, $2::bigint, false, null::text[] collate "C", null::text[], null::text
-			union all
-			select n + 1, room - bytes, item.present, item.names, item.contents, item.versions from page,
-				lateral (select ($1::text[])[n + 1] as wanted) asked,
-				lateral (select count(*) > 0 as present, coalesce(sum(octet_length(name) + octet_length(content)), 0) as bytes,
-					array_agg(name collate "C" order by name) filter (where content is not null) as names,
-					array_agg(content order by name) filter (where content is not null) as contents, coalesce(`+versionsSQL+`, '') as versions
-					from (`+l.selectRecordContentSQL+`) part(name, content)) item
-			where n < cardinality($1) and room >= 0
-		) select room, present, names, contents, versions, coalesce((`+l.expirySQL("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
-	var (
-		exists          bool
-		expires         region.Expiry
-		names, contents []string
-		versions        string
-	)
-	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents, &versions, &expires}, func() error {
-		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Expires: expires, Members: make([]region.Field, len(names))}
-		for i := range names {
-			item.Members[i] = region.Field{Name: names[i], Value: contents[i]}
-		}
-		if l.hasETag && exists {
-			item.ETag = etagOf(names, strings.Fields(versions))
-		}
-		items = append(items, item)
-		return nil
-	})
-	return items, maxBytes, err
-}
-
-// etagOf returns the ETag of an existing record. versions holds the stamp, origin and ordinal of each field.
-func etagOf(fields, versions []string) region.ETag {
-	etag := region.ETag(1) // An existing record without fields has this tag.
-	for i, field := range fields {
-		stamp, _ := strconv.ParseInt(versions[3*i], 10, 64)
-		origin, _ := crdt.ParseOrigin(versions[3*i+1])
-		ordinal, _ := strconv.ParseUint(versions[3*i+2], 10, 64)
-		etag = etag.With(field, crdt.Register{Meta: crdt.Meta{Stamp: crdt.Stamp(stamp), Origin: origin, Ordinal: ordinal}})
-	}
-	return etag
 }

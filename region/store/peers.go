@@ -22,14 +22,6 @@ type Peer struct {
 	AppliedUpTo       crdt.Vector
 }
 
-// addPeerFormatColumns adds the columns for Peer.Format without raising the schema version. Older builds update
-// "reported" but not "format_reported", so the format is current only if the two are equal.
-const addPeerFormatColumns = `do $$ begin
-	if not exists (select from pg_attribute where attrelid = 'peer'::regclass and attname = 'format') then
-		alter table peer add column format smallint, add column format_reported timestamptz;
-	end if;
-end $$`
-
 // RegisterAndListPeers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
 // were not named.
 func (s *Store) RegisterAndListPeers(ctx context.Context, names []string) ([]Peer, error) {

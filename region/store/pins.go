@@ -5,31 +5,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/region"
 )
-
-// createPinTables creates the tables for data residency (I11), under which keys with a pinned prefix are stored in one
-// region only.
-//
-//   - The table "pin" holds the prefixes pinned to this region. No other region has ever stored such a key.
-//   - The table "known_pin" holds the pinned prefixes of all regions.
-//   - The ledger column "lost" counts the writes to pinned keys that were lost with a database.
-const createPinTables = `create table if not exists pin (
-	prefix text collate "C" primary key,
-	since  timestamptz not null default clock_timestamp()
-);
-create table if not exists known_pin (
-	prefix text collate "C" primary key,
-	home   text not null
-);
-do $$ begin
-	if not exists (select from pg_attribute where attrelid = 'ledger'::regclass and attname = 'lost') then
-		alter table ledger add column lost bigint not null default 0;
-	end if;
-end $$`
 
 // readPinnedPrefixes reads the key prefixes that are pinned to this region.
 func (s *Store) readPinnedPrefixes(ctx context.Context, q querier) (region.Pins, error) {
@@ -132,7 +113,7 @@ func (c *dataClassStores) prefixesInUseSQL() string {
 			if !l.class.Pinnable() {
 				return ""
 			}
-			return fmt.Sprintf(`select '%[1]s', (select key from %[1]s where key >= spelled order by key limit 1)
-				union all select 'life', (select key from life where class = '%[2]s' and key >= spelled order by key limit 1)`, l.table, l.class)
+			return fmt.Sprintf(`select '%[3]s', (select key from %[1]s where key >= spelled order by key limit 1)
+				union all select 'life', (select key from life where class = '%[2]s' and key >= spelled order by key limit 1)`, l.storedKeysSQL(), l.class, strings.TrimSuffix(l.table, "_field"))
 		}) + ") next(name, key) where starts_with(key, spelled)"
 }

@@ -20,7 +20,7 @@ type prefetchBatch struct {
 	leases []func(error)
 }
 
-// prefetch reads the rows of accesses in one round trip, and the pages of their index entries in a second.
+// prefetch reads the rows of accesses and then the pages of their index entries.
 func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample bool) error {
 	b, byClass := &prefetchBatch{indexes: s.Indexes()}, map[region.Class][]*state.Access{}
 	var idempotencyKeys []string
@@ -32,10 +32,14 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 	if len(idempotencyKeys) > 0 {
 		b.Queue("select from idempotency where key = any($1)", idempotencyKeys)
 	}
-	stored := s.classes.queuePrefetches(b, byClass)
+	prefs := s.classes.prefs.queuePrefetch(b, byClass[region.Prefs])
+	stored := s.classes.queuePrefetches(b, byClass, prefs)
 	err := s.readDurable(ctx, &b.Batch, isSample)
 	for _, end := range b.leases {
 		end(err)
+	}
+	if fields := prefs.remainingFields(b); err == nil && fields.Len() > 0 {
+		err = s.sendReads(ctx, fields, isSample)
 	}
 	entries := &pgx.Batch{}
 	for _, ix := range b.indexes {
@@ -47,9 +51,9 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 	return s.sendReads(ctx, entries, isSample)
 }
 
-// queuePrefetches queues the queries for all tables of records. Once they have run, the result returns the values from
+// queuePrefetches queues the queries for the other tables of records. Once they have run, the result returns the values from
 // which index entries are made.
-func (c *dataClassStores) queuePrefetches(b *prefetchBatch, byClass map[region.Class][]*state.Access) (stored func(ref region.Ref, name string) string) {
+func (c *dataClassStores) queuePrefetches(b *prefetchBatch, byClass map[region.Class][]*state.Access, prefs *prefsPrefetch) (stored func(ref region.Ref, name string) string) {
 	for class, accesses := range byClass {
 		if t := c.lifecycles[class]; t != nil {
 			t.queuePrefetch(b, slices.DeleteFunc(slices.Clone(accesses), func(a *state.Access) bool { return !a.WritesLifecycle && t.cache.Has(a.Key) }))
@@ -58,7 +62,7 @@ func (c *dataClassStores) queuePrefetches(b *prefetchBatch, byClass map[region.C
 	c.tags.queuePrefetch(b, byClass[region.Tags])
 	c.handle.queuePrefetch(b, byClass[region.Handle])
 	c.stock.queuePrefetch(b, byClass[region.Stock])
-	profiles, prefs, counters := c.profile.queuePrefetch(b, byClass[region.Profile]), c.prefs.queuePrefetch(b, byClass[region.Prefs]), c.counter.queuePrefetch(b, byClass[region.Counter])
+	profiles, counters := c.profile.queuePrefetch(b, byClass[region.Profile]), c.counter.queuePrefetch(b, byClass[region.Counter])
 	return func(ref region.Ref, name string) string {
 		switch ref.Class {
 		case region.Profile:
@@ -66,7 +70,7 @@ func (c *dataClassStores) queuePrefetches(b *prefetchBatch, byClass map[region.C
 		case region.Counter:
 			return counters.Get(ref.Key, name).Value().String()
 		}
-		return prefs.Get(ref.Key, name).Value
+		return prefs.value(ref.Key, name)
 	}
 }
 

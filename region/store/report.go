@@ -11,13 +11,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createWriteWatermarkTable creates the table that stores, for each region, the time up to which all of its writes have
-// been applied here. It needs no new schema version: an older build merely does not advance the times.
-const createWriteWatermarkTable = `create table if not exists completeness (
-	region text primary key,
-	until  timestamptz not null
-) with (fillfactor = 10)`
-
 // createReportSchema creates the missing objects of the SQL schema "report". It never drops a view, because users'
 // grants and views depend on them. A missing privilege causes only a warning.
 const createReportSchema = `do $report$ begin
@@ -68,7 +61,7 @@ func ensureViewSQL(name, query string) string {
 func (w *Session) createReportViews(ctx context.Context) error {
 	views := w.store.classes.joinSQLFragments("", func(l *tableLayout) string { return ensureViewSQL("report."+l.class.String(), l.reportViewSQL()) })
 	texts := "do $texts$ begin " + ensureViewSQL("text_value", textValuesSQL()) + "end $texts$"
-	_, err := w.conn.Exec(ctx, createWriteWatermarkTable+";"+texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", writeWatermarkViewSQL)), pgx.QueryExecModeSimpleProtocol)
+	_, err := w.conn.Exec(ctx, texts+";"+fmt.Sprintf(createReportSchema, views+ensureViewSQL("report.complete", writeWatermarkViewSQL)), pgx.QueryExecModeSimpleProtocol)
 	return wrapUnavailable("create the schema report", err)
 }
 

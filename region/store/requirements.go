@@ -3,8 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
-
-	"github.com/jackc/pgx/v5"
+	"strings"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -55,10 +54,6 @@ func (s *Store) Problems() []region.Problem {
 	}}
 }
 
-// internalTablesPattern is a regular expression for the names of Pangea's tables, except those of the data classes. The database
-// may contain other applications' tables too.
-const internalTablesPattern = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness|index_catalog|index_entries_[0-9]+"
-
 // setReplicaIdentitiesSQL sets a Postgres replica identity on each table that lacks one. It skips a table that it
 // cannot alter, so that a running backup does not delay the region's start.
 const setReplicaIdentitiesSQL = `do $$ declare t record; begin
@@ -77,8 +72,8 @@ end $$`
 
 // ensureReplicaIdentities gives each table a Postgres replica identity. Without one, updates and deletions fail once an
 // operator publishes the table for logical replication.
-func (s *Store) ensureReplicaIdentities(ctx context.Context, conn *pgx.Conn) error {
-	tables := internalTablesPattern + "|" + s.classes.joinSQLFragments("|", func(l *tableLayout) string { return l.table })
-	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, tables))
+func (w *Session) ensureReplicaIdentities(ctx context.Context) error {
+	names, _ := schemaParagraphs()
+	_, err := w.conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, strings.Join(append(names, generatedTablesPattern), "|")))
 	return wrapUnavailable("set replica identities", err)
 }

@@ -41,11 +41,13 @@ type Session struct {
 	conn                 *pgx.Conn
 	id                   uuid.UUID  // session ID, stored in log_head.writer by each commit
 	batch                bulk.Batch // reused by each commit
+	prefs                prefsTx
+	nextPackingAttemptAt time.Time
 	headLocation         headLocation
 	standbyWaitCancelled bool // whether a commit may have missed the synchronous standby
 
 	head                   LogHead
-	schemaVersion          int32 // lower bound of the database's schema version
+	schemaVersion          int32 // lower bound of layout.feature_version
 	commitCountAtOpen      int64 // commit count when the session opened
 	sessionNumber          int64 // serial number of this session within the process; 0 until EnableReads assigns it
 	positions              map[crdt.Origin]region.LogProgress
@@ -111,11 +113,8 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	if err := w.acquireAdvisoryLock(ctx, timeout); err != nil {
 		return err
 	}
-	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
-		return err
-	}
-	// Set these after the migrations, which reset all settings. Read-only mode is switched off until ConfirmDurable, so
-	// that a session can open even if the hosting provider has made the database read-only.
+	// Read-only mode is switched off until ConfirmDurable, so that a session can open even if the hosting provider has
+	// made the database read-only.
 	if _, err := w.conn.Exec(ctx, "set lock_timeout = '"+lockTimeout+"'; set default_transaction_read_only = off"); err != nil {
 		return wrapUnavailable("set lock_timeout", err)
 	}
@@ -123,7 +122,9 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 		return wrapUnavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.createTablesAndLoadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles, w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadFormatVersion, w.loadIndexes, w.checkPageCounters,
+		w.checkSchemaVersion, w.createSchema, w.ensureReplicaIdentities, w.loadSchemaVersion,
+		w.loadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles,
+		w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadIndexes, w.checkPageCounters,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -34,9 +34,10 @@ const enableSeqScan = "set local enable_seqscan = on"
 //   - transaction_timeout, which older servers do not know;
 //   - synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1);
 //   - the isolation level, because stricter levels cause serialization failures, and PgBouncer rejects it at startup;
+//   - no parallel plans, because starting a worker takes longer than reading a page of records;
 //   - any of connSettings that a pooler has dropped.
 func enforceSettings(ctx context.Context, conn *pgx.Conn) error {
-	parameters := []string{"('default_transaction_isolation', 'read committed')"}
+	parameters := []string{"('default_transaction_isolation', 'read committed')", "('max_parallel_workers_per_gather', '0')"}
 	for name, value := range connSettings() {
 		parameters = append(parameters, fmt.Sprintf("('%s', '%s')", name, value))
 	}

@@ -67,7 +67,8 @@ func (s *Snapshot) readHeader(sourceRegion string) error {
 // rowEstimateSQL returns an SQL expression for the approximate number of rows in a snapshot.
 func (c *dataClassStores) rowEstimateSQL() string {
 	tables := c.joinSQLFragments(", ", func(l *tableLayout) string { return "'" + l.table + "'" })
-	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
+	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', 'prefs', " + tables + ")) + " +
+		"(select coalesce(avg(cardinality(string_to_array(fields, chr(30)))) * pg_stat_get_live_tuples('prefs_packed'::regclass), 0)::bigint from (select fields from prefs_packed order by key limit 100) sample)"
 }
 
 // minFormatSQL returns an SQL expression for the data format version that the receiver of a snapshot must support.

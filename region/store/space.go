@@ -96,7 +96,8 @@ func (s *Store) RowCounts(ctx context.Context) (c RowCounts, err error) {
 	}
 	query := conflictCountCTE + " select (select n from counted), " +
 		about("idempotency_at", "from idempotency order by at") + ", " +
-		about("prefs_tombstones", "from prefs where removed order by key") + " + " +
+		about("prefs_tombstones", "from prefs_field where removed order by key") + " + " +
+		about("prefs_packed_tombstones", "from prefs_packed, generate_series(1, tombstones) where tombstones > 0") + " + " +
 		about("life_tombstones", "from life where "+whereTombstone+" order by class")
 	err = s.pool.QueryRow(ctx, query).Scan(&c.Conflicts, &c.IdempotencyKeys, &c.Tombstones)
 	return c, wrapUnavailable("count rows", err)

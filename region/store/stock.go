@@ -12,24 +12,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// createStockTables creates the tables for stock and for the region's escrow account. It leaves the schema version
-// unchanged; the first stock event raises the version.
-const createStockTables = `create table if not exists stock (
-	key   text collate "C",
-	till  text collate "C",
-	move  text collate "C", -- added, taken, given or counted
-	other text collate "C", -- a till, or ''
-	log   text collate "C", -- that has the moves
-	total bigint not null,
-	primary key (key, till, move, other, log)
-);
-create table if not exists till (
-	only_row boolean primary key default true check (only_row),
-	epoch    bigint not null, -- of the own log. The row is void once that has another one
-	opened   bigint not null, -- the epoch that names the till
-	sure     boolean not null
-)`
-
 // selectUnsoldStock selects the unsold units of each stock, summed over all regions' shares (escrow accounts).
 const selectUnsoldStock = `select key, sum(greatest(pieces, 0)) as value from (
 	select key, sum(change) as pieces from stock, lateral (values
@@ -48,7 +30,7 @@ func newStockTable(s *Store) *classTable[string, crdt.Stock] {
 	})
 	return &classTable[string, crdt.Stock]{
 		tableLayout: tableLayout{
-			class: region.Stock, table: "stock", createSQL: createStockTables,
+			class: region.Stock, table: "stock",
 			selectKeysSQL:          "select key from stock",
 			selectRecordContentSQL: "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // The collation must match that of the enclosing recursive query.
 			selectForReportViewSQL: selectUnsoldStock,

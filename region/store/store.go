@@ -3,24 +3,17 @@ package store
 import (
 	"cmp"
 	"context"
-	"embed"
-	"fmt"
 	"hash/maphash"
-	"io/fs"
 	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"github.com/jackc/tern/v2/migrate"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/rowcache"
 )
-
-//go:embed schema/*.sql
-var migrationFiles embed.FS
 
 // Config configures a Store.
 type Config struct {
@@ -76,6 +69,8 @@ type Store struct {
 	databaseEncoding    atomic.Pointer[string]
 	writerPID           atomic.Uint32 // process ID of the Postgres backend of the latest session
 
+	packing packingState
+
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
 	// partitionGeneration is incremented to invalidate all cached information about the log partitions.
 	partitionGeneration   atomic.Int64
@@ -115,44 +110,4 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 func (s *Store) Close() {
 	s.endLifetime()
 	s.forEachPool((*pgxpool.Pool).Close)
-}
-
-// raiseSchemaVersion raises the schema version to $1. Builds that do not support that version then refuse the database.
-const raiseSchemaVersion = "update schema_version set version = $1 where version < $1"
-
-// migrateSchema brings the database to this build's schema. The caller holds the
-// region's lock, so that one process does it at a time.
-func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
-	m, err := migrate.NewMigrator(ctx, conn, "schema_version")
-	if err != nil {
-		return fmt.Errorf("read the schema's version: %w", err)
-	}
-	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // The migrations update a table without a primary key, which may need a replica identity.
-		return err
-	}
-	files, err := fs.Sub(migrationFiles, "schema")
-	if err != nil {
-		return err
-	}
-	if err := m.LoadMigrations(files); err != nil {
-		return fmt.Errorf("load migrations: %w", err)
-	}
-	if len(m.Migrations) >= electionSchemaVersion {
-		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", electionSchemaVersion)
-	}
-	version, err := m.GetCurrentVersion(ctx)
-	if err != nil {
-		return fmt.Errorf("read the schema's version: %w", err)
-	}
-	if known := s.classes.maxSchemaVersion(); version > known {
-		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
-			"or give this one an empty database, and it installs a peer's snapshot", version, known)
-	}
-	if version >= electionSchemaVersion { // Schema versions from here on only lock out older builds, and need no migration.
-		return nil
-	}
-	if err := m.MigrateTo(ctx, electionSchemaVersion-1); err != nil {
-		return fmt.Errorf("migrate: %w", err)
-	}
-	return nil
 }

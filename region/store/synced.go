@@ -6,27 +6,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// createPeerSyncTable creates the table that records whether the database has caught up with its peers. The flag is
-// valid for one log epoch only. A detected restore starts a new epoch, so older builds can safely ignore the table.
-const createPeerSyncTable = `create table if not exists synced (
-	only_row boolean primary key default true check (only_row),
-	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
-	synced   boolean not null,
-	stable   text not null default '' -- as in Session.UnsyncedLogsStableUpTo. It remains valid in later epochs
-)`
-
 // upsertSyncedWithPeers stores whether the database has caught up with its peers. To fence a stale writer, it changes nothing
 // unless the database's commit count is still $2.
 const upsertSyncedWithPeers = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
 	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
 
 func (w *Session) loadPeerSyncState(ctx context.Context) error {
-	_, err := w.conn.Exec(ctx, createPeerSyncTable)
 	var stable string
-	if err == nil {
-		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1), coalesce((select stable from synced), '')",
-			w.head.Origin.Epoch).Scan(&w.syncedWithPeers, &stable)
-	}
+	err := w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1), coalesce((select stable from synced), '')",
+		w.head.Origin.Epoch).Scan(&w.syncedWithPeers, &stable)
 	if err == nil {
 		w.unsyncedLogsStableUpTo, err = crdt.ParseVector(stable)
 	}

@@ -18,24 +18,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// createTextTable creates the table of text runs (see package text). It leaves the schema version unchanged; the first
-// text raises the version. It avoids CREATE INDEX IF NOT EXISTS, which would wait for a table lock.
-const createTextTable = `do $$ begin if to_regclass('text_run') is null then
-create table text_run (
-	key     text collate "C" not null,
-	place   bigint not null,            -- orders the runs of a text
-	origin  text collate "C" not null,  -- log that numbers the characters; '' at the start of the text
-	letter  bigint not null,            -- number of the first one
-	value   text   not null,
-	seq     bigint not null,            -- entry that inserted it
-	removed text,                       -- entries that removed it; null while it is in the text
-	after   text,                       -- character after which it was inserted. Like seen it is null once every region has it
-	seen    text,                       -- what its writer had applied
-	primary key (key, origin, letter)
-) with (fillfactor = 80);
-create index text_run_open on text_run (key) where ` + whereTextRunNeedsGC + `;
-end if; end $$`
-
 // visibleTextRunsSQL returns a subquery for the rows of the table text_run that are not soft-deleted.
 func visibleTextRunsSQL() string {
 	return "(select * from text_run where " + whereNotDeleted(region.Text, "text_run") + ") text_run"
@@ -49,9 +31,6 @@ func textValuesSQL() string {
 // whereTextRunNeedsGC is the SQL condition for text rows that still hold removed characters or merge metadata.
 const whereTextRunNeedsGC = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
-// textSchemaVersion is the first schema version in which a database may hold text records, or keys pinned to its region.
-const textSchemaVersion = 7
-
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
 
 // textStore is the dataClassStore for texts. It loads each text as a whole text.Document.
@@ -62,7 +41,7 @@ type textStore struct {
 
 func newTextStore(s *Store) *textStore {
 	return &textStore{tableLayout{
-		class: region.Text, table: "text_run", createSQL: createTextTable, minSchemaVersion: textSchemaVersion,
+		class: region.Text, table: "text_run", minSchemaVersion: textSchemaVersion,
 		selectKeysSQL:          "select key from " + visibleTextRunsSQL() + " where removed is null and value <> ''",
 		selectRecordContentSQL: "select '', string_agg(value, '' order by place) from " + visibleTextRunsSQL() + " where key = wanted and removed is null and value <> '' group by key",
 		selectForReportViewSQL: "select key, string_agg(value, '' order by place) as value from " + visibleTextRunsSQL() + " where removed is null and value <> '' group by key",

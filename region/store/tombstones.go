@@ -21,12 +21,17 @@ type FieldTombstone struct {
 
 // selectFieldTombstones selects a page of tombstones of map fields, and flags those that may be their record's last
 // row.
-const selectFieldTombstones = `
+const selectFieldTombstones = `(
 	select key, field, stamp, origin, seq, ordinal,
 		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereSoftDeleteMarker + `) or
-		not exists (select from prefs q where q.key = p.key and q.field > p.field offset 0)
-		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
-	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
+		not exists (select from prefs_field q where q.key = p.key and q.field > p.field offset 0)
+		and not exists (select from prefs_field q where q.key = p.key and not q.removed offset 0)
+	from prefs_field p where removed and (key, field) > ($1, $2) order by key, field limit $3
+	) union all (
+	select key, f.field collate "C", f.stamp, f.origin, f.seq, f.ordinal, position = tombstones and tombstones = cardinality(string_to_array(fields, chr(30)))
+	from prefs_packed p, unpack_prefs(p) with ordinality f(field, value, stamp, origin, seq, ordinal, position)
+	where tombstones > 0 and key >= $1 and value is null and (key, f.field collate "C") > ($1, $2) order by 1, 2 limit $3
+	) order by 1, 2 limit $3`
 
 // FieldTombstones returns up to limit tombstones of removed fields of prefs (map) records. after is the last field of
 // the previous page.
@@ -43,11 +48,6 @@ func (s *Store) FieldTombstones(ctx context.Context, after state.Member, limit i
 
 // whereSoftDeleteMarker is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
 const whereSoftDeleteMarker = "part like '" + state.SoftDeletedRowPrefix + "%'"
-
-// createSoftDeleteIndexSQL indexes the tombstones of deleted records whose rows are not yet purged.
-const createSoftDeleteIndexSQL = `do $$ begin if to_regclass('life_hiding') is null then
-create index life_hiding on life (class, key) where ` + whereSoftDeleteMarker + `;
-end if; end $$`
 
 // TombstonesWithUnpurgedRows returns about limit tombstones of deleted records whose rows are not yet purged, starting after the
 // given record. It may exceed limit, so that all tombstones of one record are in the same page.

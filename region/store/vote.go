@@ -10,22 +10,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// createVoteTable creates the table for the region's Paxos state (region.Vote). It is separate from the writer's
-// tables, which a snapshot installation may lock for minutes.
-//
-// A missing row, as in a new or rolled-back database, means that the region may have voted and lost the record of it. A
-// database upgraded from a build without elections has never voted, so it gets a row with an empty vote.
-const createVoteTable = `do $$ begin
-	if to_regclass('vote') is null then
-		create table vote (
-			one   boolean primary key default true check (one),
-			cycle bigint not null,   -- revision, for compare-and-swap
-			vote  jsonb  not null
-		);
-		insert into vote (cycle, vote) select 1, '{}' where exists (select from log_head);
-	end if;
-end $$`
-
 // LoadVote returns the region's stored Paxos state, and the revision number to pass to SaveVote. The revision is 0 if
 // nothing is stored.
 func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, err error) {
@@ -35,10 +19,6 @@ func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, er
 	}
 	return v, revision, wrapUnavailable("read the vote", err)
 }
-
-// electionSchemaVersion is the first schema version with leader elections. Older builds, which take their leaders from
-// topology.yaml, refuse to open such a database.
-const electionSchemaVersion = 6
 
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.

@@ -18,24 +18,24 @@ const maxWholePrefsRows = 50_000
 const selectWholePrefs = `select wanted, f.* from unnest($1::text[], $2::bigint[], $3::bigint[]) asked(wanted, most, bytes) cross join lateral (
 	select field, case when value is null or bytes_so_far <= bytes then value else '' end, stamp, origin, seq, ordinal from (
 		select *, sum(octet_length(value)) over so_far as bytes_so_far, count(*) filter (where value is null) over so_far as removed_so_far
-		from prefs where key = wanted window so_far as (order by field rows unbounded preceding) order by field) stored
+		from prefs_field where key = wanted window so_far as (order by field rows unbounded preceding) order by field) stored
 	where value is not null or removed_so_far % $5 = 1 or exists (select from life where class = 'prefs' and life.key = wanted and ` + whereSoftDeleteMarker + ` offset 0)
 	limit most) f limit $4`
 
-// loadWholePrefs loads the prefs records whose ETags a transaction needs. Loading the read set has usually cached them.
+// loadWholePrefs loads the prefs records whose ETags a transaction needs. Loading the read set has usually read them.
 func (w *Session) loadWholePrefs(ctx context.Context, records map[string]state.WholePrefs) error {
 	var conditional, others []string
 	for key, whole := range records {
 		if whole.Loaded || whole.TooWide {
 			continue
 		}
-		var tooLarge bool
-		switch whole.Fields, whole.Loaded, tooLarge = w.store.classes.prefs.cache.SharedRows(key); {
-		case whole.Loaded:
+		switch r := w.prefs.records[key]; {
+		case r.isComplete:
+			whole.Fields, whole.Loaded = r.fields, true
 			records[key] = whole
 		case whole.ForIfMatch:
 			conditional = append(conditional, key)
-		case !tooLarge:
+		case !r.isTooLargeToCache:
 			others = append(others, key)
 		}
 	}

@@ -62,7 +62,7 @@ func TestConditions_ARetryIsReplayed(t *testing.T) {
 // storePrefs inserts a record that the cache does not know. It must precede the first write to any prefs.
 func (r *rig) storePrefs(t *testing.T, keyPrefix string, records, fields int, value string) {
 	t.Helper()
-	_, err := r.sql(t).Exec(t.Context(), `insert into prefs (key, field, value, stamp, origin, seq, ordinal)
+	_, err := r.sql(t).Exec(t.Context(), `insert into prefs_field (key, field, value, stamp, origin, seq, ordinal)
 		select $1::text || k, f, $4, 1, 'eu', 1, f from generate_series(0, $2 - 1) k, generate_series(1, $3) f`, keyPrefix, records, fields, value)
 	if err != nil {
 		t.Fatal(err)

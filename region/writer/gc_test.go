@@ -25,7 +25,7 @@ func TestGarbageCollection_DelaysNoClient(t *testing.T) {
 	stop()
 	db := r.sql(t)
 	for _, insert := range []string{
-		fmt.Sprintf(`insert into prefs (key, field, stamp, origin, seq, ordinal) select i / 1000, i %% 1000, i, 'us', 1, 1 from generate_series(0, %d - 1) i`, fields),
+		fmt.Sprintf(`insert into prefs_field (key, field, stamp, origin, seq, ordinal) select i / 1000, i %% 1000, i, 'us', 1, 1 from generate_series(0, %d - 1) i`, fields),
 		fmt.Sprintf(`insert into text_run (key, place, origin, letter, value, seq, seen)
 			select text, i * 1000000::bigint, case when i > 0 then 'us' else '' end, 2 * i, case when i > 0 then 'x' else '' end, sign(i), case when i %% 50 = 0 then '' end
 			from generate_series(1, 5) text, generate_series(0, %d) i`, runs),

@@ -44,6 +44,10 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	defer cancel()
 	defer context.AfterFunc(j.ctx, cancel)()
 	w.queues.refuseWrites()
+	if err := w.enablePacking(ctx); err != nil {
+		j.done <- err
+		return err
+	}
 	err := w.store.Snapshot(ctx, func(ours Snapshot) error { return w.mergeSnapshot(ctx, ours, j.snapshot) })
 	alive := context.WithoutCancel(ctx)
 	if err != nil {

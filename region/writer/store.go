@@ -64,6 +64,7 @@ type Session interface {
 	UnsyncedLogsStableUpTo() crdt.Vector
 	SetUnsyncedLogsStableUpTo(ctx context.Context, stable crdt.Vector) error
 	SetMembership(ctx context.Context, world region.World) error
+	EnablePacking(ctx context.Context) error
 	Ping(ctx context.Context) error
 	EnableReads()
 	Close()

@@ -53,6 +53,9 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.saveStablePositionsOfUnsyncedLogs(ctx); err != nil {
 		return err
 	}
+	if err := w.enablePacking(ctx); err != nil {
+		return err
+	}
 	// Retry blocked entries: a dependency may have been declared permanently lost by now, and then no longer blocks
 	// them.
 	w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || !w.applied.Covers(w.tracker.Local().Stored)
@@ -68,6 +71,14 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	}
 	w.tracker.RecordWriterHeartbeat()
 	return nil
+}
+
+// enablePacking lets the store use its newest layout once all regions are upgraded.
+func (w *Writer) enablePacking(ctx context.Context) error {
+	if len(w.tracker.View().PeersThatMayNotPack()) > 0 || !w.disk.fullSince.IsZero() {
+		return nil
+	}
+	return w.session.EnablePacking(ctx)
 }
 
 // storeMembership stores the current membership in the database. If this region was removed, its escrow account is first

@@ -171,3 +171,12 @@ func (s *writerSession) SetUnsyncedLogsStableUpTo(ctx context.Context, stable cr
 	}
 	return err
 }
+
+// EnablePacking does nothing, because the simulated database has one layout.
+func (*writerSession) EnablePacking(context.Context) error { return nil }
+
+func (*simStore) NextToPack(context.Context, int) (store.PackingStep, error) {
+	return store.PackingStep{IsEnabled: true}, nil
+}
+
+func (*simStore) FinishPackingStep(context.Context, store.PackingStep) error { return nil }
