@@ -71,7 +71,7 @@ func buildSlowDisk(t *testing.T) string {
 	return library
 }
 
-// world is a running stack of us, eu and ap on slow disks. The tests measure us. The context ends at Ctrl-C.
+// world is a running stack. The tests measure us. The context ends at Ctrl-C.
 type world struct {
 	*stack.Stack
 	ctx           context.Context
@@ -81,18 +81,22 @@ type world struct {
 	turn          time.Duration // the length of one measurement
 }
 
-// start starts a world of the given program, which is deleted when the test ends. Its regions have the two
-// processors that the sizing guide asks for.
+// start starts three regions of the given program on slow disks.
 func start(t *testing.T, program string, edits ...func(*topology.Topology)) *world {
+	return startRegions(t, program, buildSlowDisk(t), []string{"us", "eu", "ap"}, append(edits, withDefaultRoundTrips)...)
+}
+
+// startRegions starts a world that is deleted when the test ends. Its processes load library, unless that is "". Its
+// regions have the two processors that the sizing guide asks for.
+func startRegions(t *testing.T, program, library string, regions []string, edits ...func(*topology.Topology)) *world {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	t.Cleanup(stop)
-	library := buildSlowDisk(t)
 	w := &world{
-		ctx: ctx, program: program, root: stacktest.RootDir(t, "us", "eu", "ap"), regions: map[string]*client.Client{},
+		ctx: ctx, program: program, root: stacktest.RootDir(t, regions...), regions: map[string]*client.Client{},
 		env:  append(os.Environ(), "LD_PRELOAD="+library, "GOMEMLIMIT="+stacktest.SoftMemoryLimit, "GOMAXPROCS=2"),
 		turn: time.Duration(setting(t, "PANGEA_TURN_SECONDS", 4)) * time.Second,
 	}
-	for _, edit := range append(edits, withDefaultRoundTrips) {
+	for _, edit := range edits {
 		stacktest.EditTopology(t, w.root, edit)
 	}
 	var err error
