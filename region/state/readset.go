@@ -24,6 +24,13 @@ type StoredResult struct {
 // KeyAlreadyUsed reports whether a write has already used the idempotency key.
 func (a StoredResult) KeyAlreadyUsed() bool { return a.Result.Outcome != 0 }
 
+// ReserveFields sizes an empty read set for n fields of prefs.
+func (r *Rows) ReserveFields(n int) {
+	if n > 1 {
+		r.Prefs = make(map[Member]*RowChange[crdt.Register], n)
+	}
+}
+
 // AddWriteReads adds the rows needed to plan w to the read set.
 func (r *Rows) AddWriteReads(w *region.Write) {
 	for line := range w.SingleWrites() {

@@ -105,6 +105,7 @@ func (w *Writer) txContext() state.TxContext {
 func (w *Writer) readRows(ctx context.Context, a mergeBatch, writes []groupedWrite) (*state.Rows, error) {
 	rows := state.NewRows()
 	rows.Context = w.txContext()
+	rows.ReserveFields(countFields(a.toApply, writes))
 	for _, e := range a.toApply {
 		rows.AddEntryReads(e)
 	}
@@ -122,6 +123,21 @@ func (w *Writer) readRows(ctx context.Context, a mergeBatch, writes []groupedWri
 		return rows, nil
 	}
 	return rows, w.session.LoadReadSet(ctx, rows)
+}
+
+// countFields returns how many fields of prefs the entries and writes change.
+func countFields(entries []*region.Entry, writes []groupedWrite) (n int) {
+	for _, e := range entries {
+		for i := range e.Events {
+			if e.Events[i].Kind == region.PrefSet {
+				n++
+			}
+		}
+	}
+	for i := range writes {
+		n += len(writes[i].write.Fields)
+	}
+	return n
 }
 
 func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*state.Tx, *store.Commit, error) {

@@ -3,6 +3,7 @@ package writer
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -43,8 +44,10 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 // planEntries plans the writes, and returns their encoded entries. Each write is in one entry.
 func (w *Writer) planEntries(p *state.Plan, view position.View, writes []groupedWrite) (entries []*region.Entry, err error) {
 	checksum, rows := w.session.Head().Checksum, 0
+	buffer := make([]byte, 0, 64*min(len(writes)+2, w.cfg.RowsPerEntry))
 	add := func(e *region.Entry) {
-		e.Encode(nil, checksum)
+		e.Encode(buffer, checksum)
+		buffer, e.Payload = e.Payload, slices.Clone(e.Payload)
 		entries, checksum, rows = append(entries, e), e.Checksum, 0
 	}
 	for i := range writes {
