@@ -65,6 +65,7 @@ type batchRequest struct {
 	unparsedBody    []byte      // part of the request body that is not parsed yet
 	parsedLineCount int         // number of lines parsed so far
 	chunkIsRefused  bool        // whether the writer has refused chunkLines as overload
+	refusal         error       // if set, the error of all further lines, which must not overtake those that have failed
 	chunkLines      []batchLine // the group of batch lines that is being committed
 }
 
@@ -98,8 +99,11 @@ func (b *batchRequest) streamResults(w io.Writer) error {
 		if !b.parseNextChunk(batchLinesPerCommit) {
 			return b.setVersionTrailer()
 		}
-		if err := b.acquireCommitSlot(); err != nil {
-			b.failLines(err, true)
+		if b.refusal == nil {
+			b.refusal = b.acquireCommitSlot()
+		}
+		if b.refusal != nil {
+			b.failLines(b.refusal, true)
 			b.encodeResults()
 			continue
 		}
@@ -139,7 +143,8 @@ func (b *batchRequest) commitChunk() {
 		b.commitWrites(writes)
 	}
 	if b.chunkIsRefused = b.writerRefusedAll(); b.chunkIsRefused {
-		b.failLines(region.ErrOverloaded, true)
+		b.refusal = region.ErrOverloaded
+		b.failLines(b.refusal, true)
 	} else if len(claims) > 0 {
 		b.commitHandles(claims)
 	}
@@ -182,6 +187,7 @@ func (b *batchRequest) encodeResults() {
 func (b *batchRequest) commitWrites(writes []region.Write) {
 	results, errs := b.api.Escrow.SellEach(b.ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
 	b.renewDeadline() // A chunk that makes progress may have outlived the deadline.
+	b.refusal = refusalAfter(errs[len(errs)-1])
 	entries, i := crdt.Vector{}, 0
 	for n := range b.chunkLines {
 		if l := &b.chunkLines[n]; l.err == nil && !l.isHandle() {
