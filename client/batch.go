@@ -44,6 +44,9 @@ func (b *Batch) Next(opts ...Option) *Batch {
 }
 
 func (b *Batch) encodeValue(value any) json.RawMessage {
+	if raw, ok := value.(json.RawMessage); ok && len(raw) > 0 {
+		return raw // appendLine validates and compacts it
+	}
 	text, err := marshal(value)
 	b.recordError(err)
 	return text
@@ -82,12 +85,12 @@ func (b *Batch) appendLine(l batchLine) {
 	} else if strings.HasSuffix(l.Op, deleteOpSuffix) {
 		required = max(required, format.Deletion)
 	}
+	b.recordError(encodeLine(&b.encodedWrites, l))
 	b.formats, b.outcomes = append(b.formats, required), append(b.outcomes, o.outcome)
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[len(b.keys)-1] = ""
 	}
 	b.nextWriteOptions = options{}
-	_ = encodeLine(&b.encodedWrites, l) // encodeValue has already recorded any encoding error
 }
 
 // Result is the result of one write of a batch.
@@ -125,7 +128,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, e
 func (s *Session) resendToHomeRegions(ctx context.Context, b *Batch, results []Result, opts []Option) {
 	pinned := map[string][]int{} // the indexes of the refused writes, by the region to which their keys are pinned
 	for i, r := range results {
-		if p := (*Problem)(nil); errors.As(r.Err, &p) && errors.Is(p, ErrPinned) {
+		if p, ok := errors.AsType[*Problem](r.Err); ok && errors.Is(p, ErrPinned) {
 			pinned[p.Home] = append(pinned[p.Home], i)
 		}
 	}
@@ -175,8 +178,9 @@ func (s *Session) sendBatch(ctx context.Context, b *Batch, r request.Request, ou
 // parseResults parses the response to a batch with one write for each of outcomes, and fills those that are not nil.
 func (s *Session) parseResults(response request.Response, outcomes []*Outcome) ([]Result, error) {
 	results := make([]Result, 0, len(outcomes))
+	var line resultLine
 	for text := range bytes.Lines(response.NDJSONBody) {
-		result, err := s.parseResult(text)
+		result, err := s.parseResult(text, &line)
 		if err != nil {
 			return results, err
 		}
@@ -192,19 +196,25 @@ func (s *Session) parseResults(response request.Response, outcomes []*Outcome) (
 	return results, nil
 }
 
-// parseResult parses one line of a batch response, and merges its version vector into the session.
-func (s *Session) parseResult(text []byte) (r Result, err error) {
-	var line struct {
-		request.Problem
-		Value  json.RawMessage `json:"value"`
-		Vector string          `json:"version_vector"`
-	}
-	if err := json.Unmarshal(text, &line); err != nil {
+// resultLine is one line of a batch response.
+type resultLine struct {
+	request.Problem
+	Value  json.RawMessage `json:"value"`
+	Vector string          `json:"version_vector"`
+}
+
+// parseResult parses text into line, which holds the previous line, and merges its version vector into the session.
+func (s *Session) parseResult(text []byte, line *resultLine) (r Result, err error) {
+	merged := line.Vector
+	*line = resultLine{}
+	if err := json.Unmarshal(text, line); err != nil {
 		return r, &unknownOutcomeError{fmt.Errorf("read the response: %w", err)}
 	}
-	s.mergeVector(line.Vector)
+	if line.Vector != merged {
+		s.mergeVector(line.Vector)
+	}
 	if line.Status >= 400 {
-		return Result{Err: &line.Problem}, nil
+		return Result{Err: new(line.Problem)}, nil
 	}
 	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // writes that return no number yield 0
 	return Result{Count: cmp.Or(value, line.Left)}, nil

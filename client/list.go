@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -93,11 +94,26 @@ func (s *Session) fetchPage(ctx context.Context, class Class, of Range, maxTags 
 }
 
 func (s *Session) readPage(ctx context.Context, r request.Request) (p listPage, err error) {
-	if p.Response, err = s.do(ctx, r); err != nil {
+	r.Decode = p.decode
+	if p.Response, err = s.do(ctx, r); err != nil || p.records != nil {
 		return p, err
 	}
 	if err := json.Unmarshal(p.Items, &p.records); err != nil {
 		return p, fmt.Errorf("read the items of the response: %w", err)
 	}
 	return p, nil
+}
+
+// decode decodes a response and its records in one pass. If it finds no valid records, it leaves them in into.Items.
+func (p *listPage) decode(body []byte, into *request.Response) error {
+	const maxPageSize = 1000
+	page := struct {
+		*request.Response
+		Records []Item `json:"items"`
+	}{into, make([]Item, 0, min(bytes.Count(body, []byte(`{"key":`)), maxPageSize))}
+	if err := json.Unmarshal(body, &page); err != nil || len(page.Records) == 0 {
+		return json.Unmarshal(body, into)
+	}
+	p.records = page.Records
+	return nil
 }

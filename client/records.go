@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
@@ -79,19 +80,19 @@ func (s *Session) ReadItems(ctx context.Context, queries map[string]TagQuery, re
 		return nil, nil
 	}
 	r := request.ReadMany(nil)
-	for _, ref := range refs {
-		var line any = ref
+	var body bytes.Buffer
+	lines := json.NewEncoder(&body)
+	for i, ref := range refs {
+		var line any = &refs[i]
 		q, ok := queries[ref.Key]
 		if ok && ref.Class == ClassTags {
 			line, r.MinFormat = q.readLine(ref.Key), format.Conditional
 		}
-		text, err := json.Marshal(line)
-		if err := cmp.Or(err, checkUTF8(ref.Key, q.After), checkUTF8(q.Has...)); err != nil {
+		if err := cmp.Or(lines.Encode(line), checkUTF8(ref.Key, q.After), checkUTF8(q.Has...)); err != nil {
 			return nil, err
 		}
-		r.Body = append(append(r.Body, text...), '\n')
 	}
-	r.Region = s.client.firstKnownHomeRegion(refs)
+	r.Body, r.Region = body.Bytes(), s.client.firstKnownHomeRegion(refs)
 	records, err := s.readRecords(ctx, r, refs)
 	if home := s.client.firstKnownHomeRegion(refs); err == nil && home != r.Region {
 		r.Region = home
@@ -107,27 +108,58 @@ func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref
 	if err != nil {
 		return nil, err
 	}
-	records, lines := make([]Item, len(refs)), json.NewDecoder(bytes.NewReader(response.NDJSONBody))
+	records, lines := make([]Item, len(refs)), itemDecoder{unread: response.NDJSONBody}
 	for i, ref := range refs {
-		var line json.RawMessage
-		p := &Problem{}
-		err := lines.Decode(&line)
-		if err := cmp.Or(err, json.Unmarshal(line, p), json.Unmarshal(line, &records[i])); err != nil {
+		if err := lines.decode(&records[i], ref.Key); err != nil {
 			return nil, fmt.Errorf("read line %d of the response: %w", i+1, err)
 		}
-		if records[i].Key = ref.Key; p.Status >= 400 {
-			records[i].Err = p
-		}
-		if errors.Is(p, ErrPinned) {
+		records[i].Key = ref.Key
+		if p, ok := errors.AsType[*Problem](records[i].Err); ok && p.Is(ErrPinned) {
 			s.client.pinnedPrefixes.updateFromProblem(p, ref.routingKey())
 		}
 	}
 	return records, nil
 }
 
+// itemDecoder decodes the lines of the response to a multi-record read. The lines of absent records differ only in their
+// keys, so it decodes only the first of them.
+type itemDecoder struct {
+	unread              []byte
+	refused             *Item   // the most recent item with an error
+	problem             Problem // its error
+	beforeKey, afterKey []byte  // the rest of its line
+}
+
+// decode decodes the next line, which concerns key, into item.
+func (d *itemDecoder) decode(item *Item, key string) error {
+	var line []byte
+	if line, d.unread, _ = bytes.Cut(bytes.TrimSpace(d.unread), []byte{'\n'}); len(line) == 0 {
+		return io.EOF
+	}
+	if bytes.HasPrefix(line, []byte(`{"status":200,`)) {
+		return json.Unmarshal(line, item)
+	}
+	before, after, _ := bytes.Cut(line, []byte(`,"key":"`+key+`"`))
+	if d.refused != nil && bytes.Equal(before, d.beforeKey) && bytes.Equal(after, d.afterKey) {
+		*item = *d.refused
+		item.Err = new(d.problem)
+		return nil
+	}
+	p := &Problem{}
+	if err := cmp.Or(json.Unmarshal(line, p), json.Unmarshal(line, item)); err != nil || p.Status < 400 {
+		return err
+	}
+	item.Err = p
+	d.refused, d.problem, d.beforeKey, d.afterKey = item, *p, before, after
+	return nil
+}
+
 // routingKey returns the key by which a region is chosen. It returns "" for a unique name, which any region serves.
 func (r Ref) routingKey() string {
-	return routingKeyFromPath(request.Read(string(r.Class), r.Key).Path)
+	if r.Class == ClassHandle {
+		return ""
+	}
+	return r.Key
 }
 
 // firstKnownHomeRegion returns the first region to which one of the records is known to be pinned. It skips regions in

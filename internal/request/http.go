@@ -24,6 +24,11 @@ func (r Request) Send(ctx context.Context, client *http.Client, baseURL string) 
 		return nil, nil, err
 	}
 	defer resp.Body.Close()
+	if n := resp.ContentLength; 0 < n && n <= maxResponseBytes {
+		body := bytes.NewBuffer(make([]byte, 0, n+bytes.MinRead))
+		_, err := body.ReadFrom(io.LimitReader(resp.Body, maxResponseBytes))
+		return resp, body.Bytes(), err
+	}
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	return resp, body, err
 }

@@ -17,6 +17,9 @@ type Request struct {
 
 	MinFormat format.Version // the oldest format version that supports the path and the body; 0 if every version does
 
+	// Decode, if set, replaces json.Unmarshal for the body of a successful response.
+	Decode func(body []byte, into *Response) error
+
 	// The following fields are sent as headers unless they are zero.
 
 	Ack                   string // X-Ack: which regions must have stored a write: local, peer or all

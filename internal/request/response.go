@@ -97,6 +97,10 @@ func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 		return a, nil
 	case r.Path == batchPath, r.Path == atomicBatchPath, r.Path == multiReadPath:
 		return Response{NDJSONBody: body}, nil
+	case r.Decode != nil:
+		if err = r.Decode(body, &a); err == nil {
+			return a, nil
+		}
 	default:
 		if err = json.Unmarshal(body, &a); err == nil {
 			return a, nil
