@@ -3,7 +3,6 @@ package importer
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -91,23 +90,6 @@ func (m *mapping) noteRenamedColumns() {
 	if columns != nil && m.value == nil {
 		m.reader.Notes().Add("names", "The columns %s became the fields %s. To keep their names, add --keep-names.", firstNames(columns), firstNames(fields))
 	}
-}
-
-// convertFields converts each field in place, and removes those that are not stored.
-func (m *mapping) convertFields(fields object) (err error) {
-	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		column := m.fold(name)
-		if fields[name], err = m.convert(column, fields[name]); err != nil {
-			return fmt.Errorf("the column %q: %w", name, err)
-		}
-		// In prefs a missing value stays, as null, so that it removes its field with --merge too.
-		if m.flagByColumn[column] == "ignore" || fields[name] == nil && m.class != client.ClassPrefs {
-			delete(fields, name)
-		} else if err := checkRawSize(fields[name]); err != nil && m.value == nil {
-			return fmt.Errorf("the column %q: %w", name, err)
-		}
-	}
-	return nil
 }
 
 // convert gives a value the type of its column, if it has one. A blank text is then missing.

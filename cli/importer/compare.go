@@ -1,10 +1,10 @@
 package importer
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -28,8 +28,8 @@ func (im *importer) compare(r *record, stored storedRecords) (c change) {
 			c.content = describe("value", string(item.Value), string(r.value))
 		}
 	case client.ClassPrefs:
-		if c.patch = prefsPatch(item.Value, r.fields, im.merge); len(c.patch) > 0 {
-			c.content = "fields differ: " + firstNames(slices.Sorted(maps.Keys(c.patch)))
+		if c.patch = prefsPatch(item.Value, r.fields, im.merge); len(c.patch) > 0 && item.Err == nil {
+			c.content = "fields differ: " + firstNames(c.patch.names())
 		}
 	case client.ClassTags:
 		if len(r.tags) == 0 && item.Size == 0 { // an empty set is absent, and so has no expiry
@@ -61,7 +61,7 @@ func (im *importer) compare(r *record, stored storedRecords) (c change) {
 }
 
 // expiredResult skips an expired row, or refuses it if the stored record would outlive it.
-func expiredResult(r *record, stored client.Item) error {
+func expiredResult(r *record, stored *client.Item) error {
 	exists := stored.Size > 0 || stored.Text != "" || stored.Value != nil && (r.Class != client.ClassCounter || string(stored.Value) != "0")
 	if exists && !stored.Expires.Equal(*r.expires) {
 		return fmt.Errorf("%w, but the %s %q still exists: remove it with pangea delete", errExpired, r.Class, r.Key)
@@ -94,18 +94,20 @@ func formatExpiry(at time.Time) string {
 
 // prefsPatch returns the patch that turns stored into wanted. With merge it keeps fields that wanted does not name.
 func prefsPatch(stored json.RawMessage, wanted object, merge bool) object {
-	fields, patch := object{}, object{}
-	_ = json.Unmarshal(stored, &fields) // an absent record has no fields
-	for name, value := range wanted {
-		if !equalJSON(fields[name], value) {
-			patch[name] = value
+	switch present := wanted.withoutNulls(); {
+	case stored == nil:
+		return present
+	case bytes.Equal(stored, present.encode()):
+		return nil
+	}
+	fields, _ := objectOf(stored) // the region has validated the record
+	patch := slices.DeleteFunc(slices.Clone(wanted), func(f member) bool { return equalJSON(fields.get(f.name), f.value) })
+	for _, f := range fields {
+		if _, named := wanted.lookup(f.name); !named && !merge {
+			patch = append(patch, member{name: f.name})
 		}
 	}
-	for name := range fields {
-		if _, named := wanted[name]; !named && !merge {
-			patch[name] = nil
-		}
-	}
+	patch.sort()
 	return patch
 }
 

@@ -50,7 +50,7 @@ func (r *record) setExpiry(text, epochUnit string) error {
 }
 
 // fillExpiry sets the expiry of r from the template of --expires. A row without a value in its first column never expires.
-func (m *mapping) fillExpiry(r *record, values object) error {
+func (m *mapping) fillExpiry(r *record, values columnValues) error {
 	if columns := m.expires.columns(); columns != nil && textOf(values[columns[0]]) == "" {
 		return r.setExpiry("", "")
 	}

@@ -58,7 +58,7 @@ func mappingFromFlags(c *cli.Command) (*mapping, error) {
 	m := &mapping{
 		class: client.Class(strings.ToLower(c.String("class"))), keepNames: c.Bool("keep-names"), epoch: c.String("epoch"),
 		flagByColumn: map[string]string{}, folded: map[string]string{},
-		numbers: map[string]*input.NumberColumn{}, found: map[string]bool{},
+		numbers: map[string]*input.NumberColumn{}, found: map[string]bool{}, values: columnValues{},
 	}
 	if c.NArg() != 1 {
 		return nil, errors.New("name one file, or - for standard input")

@@ -20,7 +20,7 @@ var (
 )
 
 // checkIdentifiers refuses a row if a part of its key, tag or claimant is probably not what the source database has.
-func (m *mapping) checkIdentifiers(values object) error {
+func (m *mapping) checkIdentifiers(values columnValues) error {
 	parts := m.key
 	if m.class == client.ClassHandle || m.class == client.ClassTags && !isContainer(values[m.tagColumn()]) {
 		parts = slices.Concat(m.key, m.value)

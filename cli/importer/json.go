@@ -4,16 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
-
-	"github.com/pangea-db/pangea/cli/importer/input"
 )
 
 func isMissing(value json.RawMessage) bool { return value == nil || string(value) == "null" }
@@ -33,25 +29,9 @@ func isContainer(value json.RawMessage) bool {
 	return value != nil && (value[0] == '{' || value[0] == '[')
 }
 
-// membersOf returns the members of a JSON object.
-func membersOf(value json.RawMessage) (object, error) {
-	if value == nil || value[0] != '{' {
-		return nil, fmt.Errorf("%.40s is not a JSON object", value)
-	}
-	members := object{}
-	return members, input.EachMember(value, func(name string, value json.RawMessage) error {
-		if members[name] != nil {
-			return fmt.Errorf("the object has two members named %.40q", name)
-		}
-		members[name] = value
-		return nil
-	})
-}
-
-// encode returns an object with sorted members. It keeps the text of the values, and adds no optional escapes to the names.
-func encode(members object) json.RawMessage {
-	value, _ := jsonv2.Marshal(members, jsonv2.Deterministic(true), jsontext.PreserveRawStrings(true)) // the members have been validated
-	return value
+// isPlain reports whether a valid value has no members and no escapes, so that formatting can neither change nor refuse it.
+func isPlain(value json.RawMessage) bool {
+	return !isContainer(value) && bytes.IndexByte(value, '\\') < 0
 }
 
 // equalJSON reports whether two values are equal apart from member order, escapes and the notation of numbers.

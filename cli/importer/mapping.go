@@ -7,10 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
@@ -28,7 +24,12 @@ type mapping struct {
 	numbers             map[string]*input.NumberColumn
 	found               map[string]bool // for each column of the flags, whether a row has had it; empty before the first row
 	lastSet             *record         // the most recent line of a set in an export
+	cellFields          []cellField     // the fields of a CSV row, sorted by name
+	values              columnValues    // the most recent result of valuesOf
 }
+
+// columnValues holds the values that a row has for the columns of the flags, by their folded names.
+type columnValues map[string]json.RawMessage
 
 const maxCachedNames = 10_000
 
@@ -83,11 +84,7 @@ func (m *mapping) fill(r *record, row input.Row) error {
 	if err := cmp.Or(m.checkIdentifiers(values), checkNames("key", r.Key)); err != nil {
 		return err
 	}
-	content, err := m.content(fields, values)
-	if err != nil {
-		return err
-	}
-	if err := r.setContent(content); err != nil || m.expires == nil {
+	if err := m.fillContent(r, fields, values); err != nil || m.expires == nil {
 		return err
 	}
 	return m.fillExpiry(r, values)
@@ -96,7 +93,7 @@ func (m *mapping) fill(r *record, row input.Row) error {
 // fillFromExport gives consecutive lines of a set the expiry of the first. In an export of release 0.4.0, each has the
 // expiry that the set had when that line was read.
 func (m *mapping) fillFromExport(r *record, line object) error {
-	if line["frozen"] != nil {
+	if line.get("frozen") != nil {
 		m.reader.Notes().Add("frozen", "Frozen units of stock were not imported, first in line %d.", r.line)
 	}
 	if err := r.fromExport(line); err != nil || r.Class != client.ClassTags {
@@ -109,36 +106,9 @@ func (m *mapping) fillFromExport(r *record, line object) error {
 	return nil
 }
 
-// fieldsOf returns the members of a JSON row, or the cells of a CSV row as strings. A missing cell is nil.
-func (m *mapping) fieldsOf(row input.Row) (object, error) {
-	fields := object{}
-	if row.Err != nil {
-		return nil, row.Err
-	}
-	if m.reader.IsJSON() {
-		return membersOf(row.Object)
-	}
-	for i, name := range m.reader.Columns() {
-		if name = m.fieldName(name); !row.Cells[i].Missing {
-			fields[name] = input.Quote(row.Cells[i].Text)
-		} else if name != "" {
-			fields[name] = nil
-		}
-	}
-	return fields, nil
-}
-
-// fieldName returns the name of the field for a column of CSV.
-func (m *mapping) fieldName(column string) string {
-	if first, _ := utf8.DecodeRuneInString(column); !m.keepNames && (unicode.IsUpper(first) || strings.Contains(column, " ")) {
-		return m.fold(column)
-	}
-	return column
-}
-
-// valuesOf returns the values of the columns that the flags name, by their folded names. It updates m.found.
-func (m *mapping) valuesOf(fields object) object {
-	values := object{}
+// valuesOf returns the values of the columns that the flags name, which the next call overwrites. It updates m.found.
+func (m *mapping) valuesOf(fields object) columnValues {
+	values := m.values
 	for column := range m.flagByColumn {
 		value, ok := m.member(fields, column)
 		values[column], m.found[column] = value, m.found[column] || ok
@@ -155,17 +125,16 @@ func (m *mapping) valuesOf(fields object) object {
 
 // member returns the member with exactly this name, or else the last in sort order whose folded name is the same.
 func (m *mapping) member(members object, name string) (json.RawMessage, bool) {
-	value, ok := members[name]
-	if ok {
+	if value, ok := members.lookup(name); ok {
 		return value, true
 	}
-	last, folded := "", m.fold(name)
-	for other := range members {
-		if other > last && m.fold(other) == folded {
-			last, value, ok = other, members[other], true
+	folded := m.fold(name)
+	for _, other := range slices.Backward(members) {
+		if other.name != "" && m.fold(other.name) == folded {
+			return other.value, true
 		}
 	}
-	return value, ok
+	return nil, false
 }
 
 // nestedMember is like member, and also follows a path such as address.city.
@@ -178,17 +147,14 @@ func (m *mapping) nestedMember(members object, path string) (json.RawMessage, bo
 	if strings.HasPrefix(rest, "$") && !isContainer(parent) { // The reader has removed the annotation of {_id.$oid}.
 		return parent, ok
 	}
-	members, _ = membersOf(parent) // Other values have no members.
+	members, _ = objectOf(parent) // Other values have no members.
 	return m.nestedMember(members, rest)
 }
 
 // content returns the value of --value, or else an object of all fields.
-func (m *mapping) content(fields, values object) (json.RawMessage, error) {
-	if err := m.convertFields(fields); err != nil {
-		return nil, err
-	}
+func (m *mapping) content(fields object, values columnValues) (json.RawMessage, error) {
 	if m.value == nil {
-		return jsonv2.Marshal(fields, jsonv2.Deterministic(true))
+		return fields.normalize()
 	}
 	column := m.value.onlyColumn()
 	if column == "" {

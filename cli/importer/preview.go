@@ -52,7 +52,7 @@ func (r *record) exportLine() string {
 	case client.ClassProfile:
 		content, _ = jsontext.AppendFormat(nil, []byte(r.value), jsontext.PreserveRawStrings(true)) // the value has been validated
 	case client.ClassPrefs:
-		content = encode(prefsPatch(nil, r.fields, false))
+		content = prefsPatch(nil, r.fields, false).encode()
 	case client.ClassTags:
 		content, _ = jsonv2.Marshal(slices.Compact(slices.Sorted(slices.Values(r.tags)))) // strings always encode
 	case client.ClassCounter, client.ClassStock:

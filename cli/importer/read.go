@@ -14,7 +14,7 @@ const maxTagsPerQuery = 100
 
 // storedRecords holds what the region has of a chunk's records. Of a set it has only the tags that the chunk names.
 type storedRecords struct {
-	items map[client.Ref]client.Item
+	items map[client.Ref]*client.Item
 	tags  map[setMember]bool
 }
 
@@ -22,8 +22,8 @@ type setMember struct{ key, tag string }
 
 // read reads the stored state of records. It takes one request for every 100 tags of the largest set.
 func (im *importer) read(ctx context.Context, records []*record) (storedRecords, error) {
-	stored := storedRecords{make(map[client.Ref]client.Item, len(records)), map[setMember]bool{}}
-	var refs []client.Ref
+	stored := storedRecords{make(map[client.Ref]*client.Item, len(records)), map[setMember]bool{}}
+	refs := make([]client.Ref, 0, len(records))
 	unread := make(map[client.Ref][]string, len(records))
 	for _, r := range records {
 		if _, ok := unread[r.Ref]; !ok {
@@ -58,7 +58,7 @@ func (im *importer) readInto(ctx context.Context, stored storedRecords, queries 
 	}
 	var pinned []client.Ref
 	for i, item := range items {
-		if stored.items[refs[i]] = item; errors.Is(item.Err, client.ErrPinned) {
+		if stored.items[refs[i]] = &items[i]; errors.Is(item.Err, client.ErrPinned) {
 			pinned = append(pinned, refs[i])
 		}
 		for _, tag := range item.Tags {

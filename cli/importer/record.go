@@ -6,8 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -28,9 +26,6 @@ const (
 )
 
 var errTooLarge = errors.New("the value is too large")
-
-// object is a JSON object whose members keep their exact text.
-type object = map[string]json.RawMessage
 
 // record is the state that one row asks for, and the result of importing it. The class determines which content is set.
 type record struct {
@@ -67,18 +62,19 @@ func contentMember(class client.Class) string {
 
 // fromExport fills r from a line of `pangea export`.
 func (r *record) fromExport(line object) error {
-	r.Class, r.Key = client.Class(textOf(line["class"])), textOf(line["key"])
+	r.Class, r.Key = client.Class(textOf(line.get("class"))), textOf(line.get("key"))
 	member := contentMember(r.Class)
 	if member == "" {
 		return fmt.Errorf(`"class" must be %s; a file that is not an export needs --class and --key`, classNames)
 	}
-	if line[member] == nil {
+	content := line.get(member)
+	if content == nil {
 		return fmt.Errorf("the member %q is missing", member)
 	}
-	if string(line["unescape"]) == "true" {
-		line[member] = terminal.Unescape(line[member])
+	if string(line.get("unescape")) == "true" {
+		content = terminal.Unescape(content)
 	}
-	return cmp.Or(checkNames("key", r.Key), r.setContent(line[member]), r.setExpiry(textOf(line["expires"]), ""))
+	return cmp.Or(checkNames("key", r.Key), r.setContent(content), r.setExpiry(textOf(line.get("expires")), ""))
 }
 
 // setContent decodes and validates the content for the record's class.
@@ -88,7 +84,10 @@ func (r *record) setContent(value json.RawMessage) (err error) {
 		r.value, err = fitValue(value, maxValueBytes)
 		return err
 	case client.ClassPrefs:
-		return r.setFields(value)
+		if r.fields, err = objectOf(value); err != nil {
+			return fmt.Errorf("the fields of prefs: %w", err)
+		}
+		return r.fitFields()
 	case client.ClassTags:
 		if value[0] == '[' {
 			return input.EachMember(value, func(_ string, tag json.RawMessage) error { return r.addTag(tag) })
@@ -110,16 +109,14 @@ func (r *record) setContent(value json.RawMessage) (err error) {
 	return nil
 }
 
-func (r *record) setFields(value json.RawMessage) (err error) {
-	if r.fields, err = membersOf(value); err != nil {
-		return fmt.Errorf("the fields of prefs: %w", err)
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.fields)) {
-		if err := checkNames("field name", name); err != nil {
+// fitFields checks the names of the fields, and applies fitValue to their values.
+func (r *record) fitFields() (err error) {
+	for i, f := range r.fields {
+		if err := checkNames("field name", f.name); err != nil {
 			return err
 		}
-		if r.fields[name], err = fitValue(r.fields[name], maxValueBytes-len(input.Quote(name))-len("{:}")); err != nil {
-			return fmt.Errorf("the field %.40q: %w", name, err)
+		if r.fields[i].value, err = fitValue(f.value, maxValueBytes-quotedLength(f.name)-len("{:}")); err != nil {
+			return fmt.Errorf("the field %.40q: %w", f.name, err)
 		}
 	}
 	return nil
@@ -136,6 +133,9 @@ func (r *record) addTag(tag json.RawMessage) error {
 // fitValue returns value in at most limit bytes. If necessary it removes spaces and optional escapes, such as those that
 // an export adds for the sake of terminals.
 func fitValue(value json.RawMessage, limit int) (json.RawMessage, error) {
+	if len(value) <= limit && isPlain(value) {
+		return value, nil
+	}
 	if err := checkRawSize(value); err != nil {
 		return nil, err
 	}
@@ -153,6 +153,9 @@ func fitValue(value json.RawMessage, limit int) (json.RawMessage, error) {
 // which takes many times the memory of a value.
 func checkRawSize(value json.RawMessage) error {
 	size := len(value)
+	if size <= maxValueBytes {
+		return nil
+	}
 	for _, space := range []byte(" \t\r\n") {
 		size -= bytes.Count(value, []byte{space})
 	}

@@ -27,6 +27,7 @@ type recordReader struct {
 
 func newRecordReader(m *mapping, keepGoing bool) (rr *recordReader, err error) {
 	rr = &recordReader{mapping: m, keepGoing: keepGoing}
+	m.nameCells()
 	rr.readSample()
 	if err := m.decideColumns(rr.sample); err != nil {
 		return nil, err

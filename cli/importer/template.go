@@ -46,7 +46,7 @@ func (t template) onlyColumn() string {
 }
 
 // expand replaces the columns with their values, none of which may be empty.
-func (t template) expand(values object) (string, error) {
+func (t template) expand(values columnValues) (string, error) {
 	var text strings.Builder
 	for _, part := range t {
 		if part.column != "" {

@@ -3,10 +3,8 @@ package importer
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 
-	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
 )
 
@@ -69,29 +67,34 @@ func (w *writer) write(ctx context.Context, r *record, c change) {
 func (w *writer) writePrefs(ctx context.Context, r *record, patch object, opts []client.Option) {
 	if len(patch) == 0 { // only removing the last field leaves empty prefs
 		var b client.Batch
-		b.Next(opts...).PatchPrefs(r.Key, object{"_": input.Quote("")})
-		b.PatchPrefs(r.Key, object{"_": nil})
+		b.Next(opts...).PatchPrefs(r.Key, map[string]any{"_": ""})
+		b.PatchPrefs(r.Key, map[string]any{"_": nil})
 		_, err := w.session.Atomic(ctx, &b)
 		w.setResult(r, err)
 		return
 	}
-	parts, size := []object{{}}, 0
-	for _, name := range slices.Sorted(maps.Keys(patch)) {
-		fieldBytes := len(input.Quote(name)) + len(patch[name]) + len(":null,")
-		if size > 0 && size+fieldBytes > maxLineContent || len(parts[len(parts)-1]) == maxPatchFields {
-			parts, size = append(parts, object{}), 0
-		}
-		parts[len(parts)-1][name] = patch[name]
-		size += fieldBytes
-	}
-	if len(parts) == 1 && size <= maxLineContent {
-		w.line(ctx, r).Next(opts...).PatchPrefs(r.Key, encode(patch))
+	if n, size := firstPart(patch); n == len(patch) && size <= maxLineContent {
+		w.line(ctx, r).Next(opts...).PatchPrefs(r.Key, patch.encode())
 		w.bytes += size
 		return
 	}
-	for i := 0; i < len(parts) && r.err == nil; i++ {
-		w.setResult(r, w.session.PatchPrefs(ctx, r.Key, encode(parts[i]), opts...))
+	for len(patch) > 0 && r.err == nil {
+		n, _ := firstPart(patch)
+		w.setResult(r, w.session.PatchPrefs(ctx, r.Key, patch[:n].encode(), opts...))
+		patch = patch[n:]
 	}
+}
+
+// firstPart returns how many fields of patch go into its first write, and their size. It takes at least one.
+func firstPart(patch object) (n, size int) {
+	for ; n < min(len(patch), maxPatchFields); n++ {
+		fieldBytes := quotedLength(patch[n].name) + len(patch[n].value) + len(":null,")
+		if n > 0 && size+fieldBytes > maxLineContent {
+			break
+		}
+		size += fieldBytes
+	}
+	return n, size
 }
 
 // line returns the batch, to which the caller must add one write for r.

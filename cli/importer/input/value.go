@@ -56,7 +56,10 @@ func Bool(text string) (bool, error) {
 }
 
 // Quote converts text to a JSON string.
-func Quote(text string) json.RawMessage {
-	value, _ := jsontext.AppendQuote(nil, text) // A Reader yields only UTF-8.
-	return value
+func Quote(text string) json.RawMessage { return AppendQuote(nil, text) }
+
+// AppendQuote appends text to dst as a JSON string.
+func AppendQuote(dst []byte, text string) []byte {
+	dst, _ = jsontext.AppendQuote(dst, text) // A Reader yields only UTF-8.
+	return dst
 }
