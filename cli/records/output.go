@@ -7,9 +7,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
+	"unicode/utf8"
 
 	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/client"
@@ -23,10 +25,11 @@ type output struct {
 	*bufio.Writer
 	table *tabwriter.Writer // nil for JSON lines
 	rows  int
+	line  bytes.Buffer // reused for each JSON line
 }
 
 func newOutput(w io.Writer, forceJSON bool) *output {
-	o := &output{Writer: bufio.NewWriter(w)}
+	o := &output{Writer: bufio.NewWriterSize(w, 64<<10)}
 	if terminal.IsTerminal(w) && !forceJSON {
 		o.table = tabwriter.NewWriter(o.Writer, 9, 0, 2, ' ', 0)
 	}
@@ -36,8 +39,7 @@ func newOutput(w io.Writer, forceJSON bool) *output {
 // print prints either object as JSON, or cells as a row of a table with the tab-separated header.
 func (o *output) print(object any, header string, cells ...string) error {
 	if o.rows++; o.table == nil {
-		_, err := fmt.Fprintln(o, terminal.Escape(compactJSON(object)))
-		return err
+		return o.printJSON(object)
 	}
 	if o.rows == 1 {
 		fmt.Fprintln(o.table, header)
@@ -58,12 +60,28 @@ func (o *output) flush() error {
 	return cmp.Or(o.table.Flush(), o.Flush())
 }
 
-func compactJSON(value any) string {
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
+func (o *output) printJSON(object any) error {
+	line := o.compactJSON(object)
+	if needsEscape(line) || !utf8.Valid(line) {
+		line = []byte(terminal.Escape(string(line)))
+	}
+	_, err := o.Write(append(line, '\n'))
+	return err
+}
+
+// compactJSON encodes value. The next call overwrites the result.
+func (o *output) compactJSON(value any) []byte {
+	o.line.Reset()
+	encoder := json.NewEncoder(&o.line)
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(value) // All values were decoded from JSON.
-	return strings.TrimSuffix(text.String(), "\n")
+	return bytes.TrimSuffix(o.line.Bytes(), []byte{'\n'})
+}
+
+// needsEscape reports whether terminal.Escape would add an escape to text. Printable ASCII needs no decoding.
+func needsEscape(text []byte) bool {
+	i := slices.IndexFunc(text, func(c byte) bool { return c < ' ' || c > '~' })
+	return i >= 0 && bytes.ContainsFunc(text[i:], terminal.NeedsEscape)
 }
 
 // recordLine is a record as get, list and export print it, and as import reads it.
@@ -81,14 +99,20 @@ type recordLine struct {
 
 // printItem prints a record. If brief is set, a table shows only the beginning of a long value.
 func (o *output) printItem(class client.Class, item client.Item, brief bool) error {
-	unescape := bytes.ContainsFunc(item.Value, terminal.NeedsEscape)
+	unescape := needsEscape(item.Value)
 	line := recordLine{client.Ref{Class: class, Key: item.Key}, item.Value, item.Tags, item.Text, item.Claimant, nil, item.Frozen, item.Expires, unescape}
+	if class == client.ClassStock {
+		line.Left = new(item.Left)
+	}
+	if o.table == nil {
+		return o.print(line, "")
+	}
 	value, expires := cmp.Or(string(item.Value), item.Text, item.Claimant), "never"
 	switch class {
 	case client.ClassStock:
-		line.Left, value = &item.Left, fmt.Sprintf("%d left, %d frozen", item.Left, item.Frozen)
+		value = fmt.Sprintf("%d left, %d frozen", item.Left, item.Frozen)
 	case client.ClassTags:
-		value = fmt.Sprintf("(%d) %s", item.Size, compactJSON(item.Tags))
+		value = fmt.Sprintf("(%d) %s", item.Size, o.compactJSON(item.Tags))
 	}
 	if !item.Expires.IsZero() {
 		expires = item.Expires.Format(time.RFC3339)
@@ -96,7 +120,7 @@ func (o *output) printItem(class client.Class, item client.Item, brief bool) err
 	if brief {
 		value = shorten(value)
 	}
-	return o.print(line, "KEY\tEXPIRES\tVALUE", item.Key, expires, value)
+	return o.print(nil, "KEY\tEXPIRES\tVALUE", item.Key, expires, value)
 }
 
 func shorten(text string) string {
