@@ -165,6 +165,7 @@ type API struct {
 	metrics           *metrics
 	tracer            *trace.Tracer
 	batchSlots        chan struct{} // semaphore that limits concurrent batch commits
+	bulkTurns         chan struct{} // limits the processors that parse and encode large requests
 	snapshotSlots     chan struct{} // semaphore that limits concurrent snapshot transfers
 }
 
@@ -177,6 +178,7 @@ func New(cfg Config, backends Backends) *API {
 		servingCtx:    context.Background(),
 		metrics:       newMetrics(cfg.Registerer),
 		tracer:        trace.New(cfg.Logger),
+		bulkTurns:     newBulkTurns(),
 		batchSlots:    make(chan struct{}, cfg.MaxConcurrentBatches),
 		snapshotSlots: make(chan struct{}, maxSnapshotTransfers),
 	}

@@ -75,10 +75,13 @@ func (b *batchRequest) parseNextChunk(n int) bool {
 	if b.chunkLines = b.chunkLines[:0]; b.chunkLines == nil {
 		b.chunkLines = make([]batchLine, 0, min(n, 1+bytes.Count(b.unparsedBody, []byte{'\n'})))
 	}
+	pace := pacer{turns: b.api.bulkTurns}
+	defer pace.end()
 	for handleLines := 0; len(b.unparsedBody) > 0 && len(b.chunkLines)-handleLines*2/3 < n; {
 		var text []byte
 		text, b.unparsedBody, _ = bytes.Cut(b.unparsedBody, []byte{'\n'})
 		if text = bytes.TrimSpace(text); len(text) > 0 {
+			pace.step()
 			b.chunkLines = append(b.chunkLines, b.parseLine(text))
 			b.parsedLineCount++
 			if !b.atomic && b.chunkLines[len(b.chunkLines)-1].isHandle() {
@@ -179,7 +182,11 @@ func (b *batchRequest) failLines(err error, handlesToo bool) {
 
 func (b *batchRequest) encodeResults() {
 	b.responseBody = b.responseBody[:0]
+	pace := pacer{turns: b.api.bulkTurns}
+	defer pace.end()
 	for i := range b.chunkLines {
+		pace.step()
+		b.responseBody = growForLines(b.responseBody, i, len(b.chunkLines))
 		b.appendResult(&b.chunkLines[i])
 	}
 }

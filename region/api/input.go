@@ -104,7 +104,7 @@ func parsePatch(object []byte) ([]region.Field, error) {
 	if len(object) == 0 || object[0] != '{' {
 		return nil, problemUnprocessable.withDetail("Send a JSON object with the fields to change; null removes one.")
 	}
-	fields := make([]region.Field, 0, 4)
+	fields := make([]region.Field, 0, 32) // This stays on the stack, and the result is a copy of the exact size.
 	for raw, value := range objectMembers(object) {
 		name, ok := unquoteName(raw)
 		if !ok {
@@ -115,7 +115,7 @@ func parsePatch(object []byte) ([]region.Field, error) {
 		}
 		fields = append(fields, newPatchField(name, value))
 	}
-	return fields, nil
+	return append([]region.Field{}, fields...), nil
 }
 
 // newPatchField converts one member of a merge patch to a region.Field.

@@ -102,7 +102,11 @@ func checkListParameters(query url.Values) error {
 func (c *httpCall) appendPageOfRecords(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
 	comma := ""
+	pace := pacer{turns: c.api.bulkTurns}
+	defer pace.end()
 	for i, item := range page.Items {
+		pace.step()
+		b = growForLines(b, i, len(page.Items))
 		if len(b) > maxListBytes {
 			page.Next = page.Items[i-1].Key
 			break

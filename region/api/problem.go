@@ -93,7 +93,7 @@ func (p *problem) Error() string { return p.detail }
 
 // asProblem maps err to an error response. An unrecognized error during a write is reported as an unknown outcome.
 func (c *httpCall) asProblem(err error) *problem {
-	if p := (*problem)(nil); errors.As(err, &p) {
+	if p, ok := errors.AsType[*problem](err); ok {
 		return p
 	}
 	if p := cmp.Or(problemForHandleError(err), problemForEditError(err), problemForPinError(err), problemForStockError(err), problemForConditionError(err)); p != nil {

@@ -44,6 +44,10 @@ func (c *httpCall) serveBulkRead() error {
 
 // parseBulkReadBody parses the non-blank lines of the body of POST /read.
 func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
+	lines = make([]bulkReadLine, 0, min(maxRecordsPerResponse, 1+bytes.Count(c.body, []byte{'\n'})))
+	c.compactBody = slices.Grow(c.compactBody[:0], 2*maxNameBytes)
+	pace := pacer{turns: c.api.bulkTurns}
+	defer pace.end()
 	for text := range bytes.Lines(c.body) {
 		if text = bytes.TrimSpace(text); len(text) == 0 {
 			continue
@@ -51,10 +55,11 @@ func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 		if len(lines) == maxRecordsPerResponse {
 			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecordsPerResponse)
 		}
-		ref, tagQuery, err := parseReadLine(text)
+		pace.step()
+		ref, tagQuery, err := parseReadLine(c.compactBody, text)
 		lines = append(lines, bulkReadLine{ref, tagQuery, cmp.Or(err, c.api.checkRecordResidency(ref))})
 	}
-	if lines == nil {
+	if len(lines) == 0 {
 		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
 	}
 	return lines, nil
@@ -62,12 +67,13 @@ func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 
 // ParseBulkReadLine returns the record that a line of POST /read names. ok is false if the line is invalid.
 func ParseBulkReadLine(text []byte) (ref region.Ref, ok bool) {
-	ref, _, err := parseReadLine(text)
+	ref, _, err := parseReadLine(nil, text)
 	return ref, err == nil
 }
 
-func parseReadLine(text []byte) (ref region.Ref, tagQuery *region.TagQuery, err error) {
-	doc, err := compactJSONLine(nil, text)
+// parseReadLine parses a line of POST /read. It may use the capacity of the empty slice scratch.
+func parseReadLine(scratch, text []byte) (ref region.Ref, tagQuery *region.TagQuery, err error) {
+	doc, err := compactJSONLine(scratch, text)
 	if err != nil {
 		return ref, nil, err
 	}
@@ -92,7 +98,7 @@ func parseReadLine(text []byte) (ref region.Ref, tagQuery *region.TagQuery, err 
 // resolveRecordRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
 // spelling under which the handle is stored.
 func (c *httpCall) resolveRecordRefs(lines []bulkReadLine) (refs []region.Ref, tagQueries map[int]region.TagQuery, err error) {
-	tagQueries = map[int]region.TagQuery{}
+	refs, tagQueries = make([]region.Ref, 0, len(lines)), map[int]region.TagQuery{}
 	for _, l := range lines {
 		if l.err != nil {
 			continue
@@ -120,11 +126,19 @@ func (c *httpCall) encodeReadResults(lines []bulkReadLine, items []region.Item) 
 			items[i] = region.Item{Ref: items[i].Ref}
 		}
 	}
-	for _, l := range lines {
+	pace := pacer{turns: c.api.bulkTurns}
+	defer pace.end()
+	notFound := map[region.Class]error{}
+	for i, l := range lines {
+		pace.step()
+		c.responseBody = growForLines(c.responseBody, i, len(lines))
 		var item *region.Item
 		if l.err == nil {
 			if item, items = &items[0], items[1:]; !item.Exists {
-				l.err = c.notFoundProblem(item.Ref)
+				if notFound[l.Class] == nil || l.Class == region.Handle { // Only the problem of a handle depends on the key.
+					notFound[l.Class] = c.notFoundProblem(item.Ref)
+				}
+				l.err = notFound[l.Class]
 			}
 		}
 		if c.responseBody = c.appendReadResultLine(c.responseBody, l, item); len(c.responseBody) > maxBulkReadBytes {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -26,6 +27,17 @@ const (
 func appendJSONString(b []byte, s string) []byte {
 	b, _ = jsontext.AppendQuote(b, s) // The only error is invalid UTF-8, which AppendQuote replaces.
 	return b
+}
+
+// growForLines makes room in b, which holds done of total lines, for the rest. It does so once, from the size of the
+// first lines, because growing by append allocates about five times the size of a large response.
+func growForLines(b []byte, done, total int) []byte {
+	const sample, limit = 16, 1 << 20
+	if done != sample {
+		return b
+	}
+	rest := len(b) / done * (total - done)
+	return slices.Grow(b, min(rest+rest/8, limit))
 }
 
 func appendTags(b []byte, tags []string) []byte {
