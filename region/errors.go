@@ -42,3 +42,16 @@ func (e *StaleTermError) Error() string {
 }
 
 func (e *StaleTermError) Unwrap() error { return ErrUnavailable }
+
+// RefusalAfter returns the error for the rest of a batch after a write that failed with err, or nil if err
+// concerns only that write.
+func RefusalAfter(err error) error {
+	isOwn := errors.As(err, new(*RetryLaterError)) || errors.As(err, new(*PinnedError))
+	switch {
+	case errors.Is(err, ErrUnknownOutcome):
+		return ErrUnavailable
+	case errors.Is(err, ErrUnavailable) && !isOwn:
+		return err
+	}
+	return nil
+}

@@ -194,7 +194,7 @@ func (b *batchRequest) encodeResults() {
 func (b *batchRequest) commitWrites(writes []region.Write) {
 	results, errs := b.api.Escrow.SellEach(b.ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
 	b.renewDeadline() // A chunk that makes progress may have outlived the deadline.
-	b.refusal = refusalAfter(errs[len(errs)-1])
+	b.refusal = region.RefusalAfter(errs[len(errs)-1])
 	entries, i := crdt.Vector{}, 0
 	for n := range b.chunkLines {
 		if l := &b.chunkLines[n]; l.err == nil && !l.isHandle() {

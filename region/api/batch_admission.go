@@ -47,16 +47,3 @@ func (b *batchRequest) releaseCommitSlot() {
 		<-b.api.batchSlots
 	}
 }
-
-// refusalAfter returns the error for the chunks that follow one whose last write failed with err, or nil if err
-// concerns only that write.
-func refusalAfter(err error) error {
-	isOwn := errors.As(err, new(*region.RetryLaterError)) || errors.As(err, new(*region.PinnedError))
-	switch {
-	case errors.Is(err, region.ErrUnknownOutcome):
-		return region.ErrUnavailable
-	case errors.Is(err, region.ErrUnavailable) && !isOwn:
-		return err
-	}
-	return nil
-}

@@ -2,7 +2,6 @@ package writer
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"golang.org/x/sync/semaphore"
@@ -82,21 +81,10 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 		r.rows = rows
 		some, failures := w.serve(ctx, r)
 		results, errs = append(results, some...), append(errs, failures...)
-		refusal = refusalAfter(errs[len(errs)-1])
+		refusal = region.RefusalAfter(errs[len(errs)-1])
 	}
 	left := len(ws) - len(results)
 	return append(results, make([]region.Result, left)...), append(errs, slices.Repeat([]error{refusal}, left)...)
-}
-
-// refusalAfter returns the error for the writes that follow one that failed with err, or nil if err concerns only that.
-func refusalAfter(err error) error {
-	switch _, isOwn := errors.AsType[*region.RetryLaterError](err); {
-	case errors.Is(err, region.ErrUnknownOutcome):
-		return region.ErrUnavailable
-	case errors.Is(err, region.ErrUnavailable) && !isOwn:
-		return err
-	}
-	return nil
 }
 
 // firstPartOf returns how many of the delivered entries are prefetched and stored together.
