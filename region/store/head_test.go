@@ -14,7 +14,7 @@ import (
 )
 
 // versionedTables lists the tables whose rows commits update.
-var versionedTables = []string{"log_head", "ledger", "positions", "profile", "counter", "tags", "prefs", "handle", "text_run", "stock", "life", "erasure"}
+var versionedTables = []string{"log_head", "ledger", "positions", "profile", "counter", "tags", "prefs", "prefs_packed", "handle", "text_run", "stock", "life", "erasure"}
 
 // headRig is a session whose commits do not wait for the disk.
 type headRig struct {
@@ -125,6 +125,7 @@ func TestNewestFirst_StoresTheSameRows(t *testing.T) {
 		r.commit(writesOfAllClasses("a", 0)...)
 		for round := range 3 {
 			r.commit(append(writesOfAllClasses("a", round+1), writesOfAllClasses("b", round)...)...)
+			r.must(r.EnablePacking(t.Context())) // The rounds update fields, pack them, and update packed rows.
 		}
 		for _, class := range []region.Class{region.Profile, region.Counter, region.Tags, region.Prefs, region.Text} {
 			r.commit(region.Write{Op: region.DeleteRecord, RecordClass: class, Key: "b"})

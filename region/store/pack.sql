@@ -25,6 +25,14 @@ begin
         alter view prefs rename to prefs_replaced;
         alter table prefs_field rename to prefs;
         create view prefs_field as select *, ctid from prefs;
+        -- The table still has the grants from before packing, which may have been revoked from the view since.
+        for command in
+            select format('revoke select on prefs from %s cascade', case grantee when 0 then 'public' else grantee::regrole::text end)
+              from pg_class join pg_attribute on attrelid = oid, aclexplode(relacl || attacl)
+             where oid = 'prefs'::regclass and grantee <> relowner group by grantee
+        loop
+            execute command;
+        end loop;
     end if;
     if report is not null then
         execute 'create or replace view report.prefs as ' || report;

@@ -25,6 +25,8 @@ const selectPrefsDependents = `select coalesce(string_agg(distinct name, ', '), 
 	 where refclassid = 'pg_class'::regclass and refobjid = to_regclass('prefs') and classid = any('{pg_rewrite, pg_trigger, pg_policy, pg_proc}'::regclass[])
 	   and (relkind = 'v' and (ev_class in (refobjid, to_regclass('prefs_field')) or relname = 'prefs' and relnamespace = to_regnamespace('report'))) is not true
 	union all
+	select pg_describe_object('pg_constraint'::regclass, oid, 0) from pg_constraint where confrelid = to_regclass('prefs')
+	union all
 	select 'publication ' || quote_ident(pubname) from pg_publication_tables
 	 where tablename = 'prefs' and schemaname = (select nspname from pg_namespace n join pg_class c on relnamespace = n.oid where c.oid = to_regclass('prefs'))
 	) dependent(name)`

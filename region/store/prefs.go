@@ -15,10 +15,11 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Both queries have the columns that scanRegisters expects.
+// Both queries have the columns that scanRegisters expects. Without the cast, Postgres would not merge their index scans
+// in a union, but sort all rows.
 const (
 	selectFieldRows  = "select key, field, value, stamp, origin, seq, ordinal from prefs_field"
-	selectPackedRows = `select key, '' collate "C" as field, fields as value, stamp, origin, seq, ordinal from prefs_packed`
+	selectPackedRows = `select key, ''::text collate "C" as field, fields as value, stamp, origin, seq, ordinal from prefs_packed`
 )
 
 // prefsStore stores a record either as one row of prefs_packed, or as one row of prefs_field for each field. A packed

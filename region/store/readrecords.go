@@ -40,7 +40,7 @@ func (l *tableLayout) readRecords(ctx context.Context, tx pgx.Tx, keys []string,
 
 // readPackedRecords returns an item for each key. Members is nil in those of unpackedKeys, which remain to be read.
 func (l *tableLayout) readPackedRecords(ctx context.Context, tx pgx.Tx, keys []string) (items []region.Item, unpackedKeys []string, err error) {
-	rows, _ := tx.Query(ctx, `select coalesce(value, ''), coalesce(stamp, 0), coalesce(origin, ''), coalesce(ordinal, 0),
+	rows, _ := tx.Query(ctx, `select coalesce(value, ''), coalesce(stamp, 0), coalesce(origin, ''), coalesce(seq, 0), coalesce(ordinal, 0),
 			value is null and exists (select from prefs_field where key = wanted offset 0),
 			coalesce(case when (select min(key) from life where class = 'prefs') is not null then (`+l.expirySQL("wanted")+`) end, '')
 		from unnest($1::text[]) with ordinality asked(wanted, n) left join lateral (`+selectPackedRows+` where key = wanted offset 0) packed on true order by n`, keys)
@@ -50,7 +50,7 @@ func (l *tableLayout) readPackedRecords(ctx context.Context, tx pgx.Tx, keys []s
 		expires    string
 	)
 	items = make([]region.Item, 0, len(keys))
-	_, err = pgx.ForEachRow(rows, []any{&row.Value, (*int64)(&row.Stamp), newOriginScanner(&row.Origin), &row.Ordinal, &isUnpacked, &expires}, func() (err error) {
+	_, err = pgx.ForEachRow(rows, []any{&row.Value, (*int64)(&row.Stamp), newOriginScanner(&row.Origin), &row.Seq, &row.Ordinal, &isUnpacked, &expires}, func() (err error) {
 		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Expires: region.Expiry(expires)}
 		switch {
 		case isUnpacked:

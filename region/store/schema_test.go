@@ -2,9 +2,13 @@ package store_test
 
 import (
 	"context"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region/store"
 )
 
 // An update that touches an index costs twice as much, and leaves the index larger.
@@ -17,6 +21,8 @@ func TestSchema_UpdatesTouchNoIndex(t *testing.T) {
 		"tags":    `insert into tags values ('k', 't', 'us', 1, 1) on conflict (key, tag, origin) do update set ordinal = tags.ordinal + 1`,
 		"prefs": `insert into prefs values ('k', 'f', 'v', 1, 'us', 1, 1)
 			on conflict (key, field) do update set value = 'w', stamp = prefs.stamp + 1`,
+		"prefs_packed": `insert into prefs_packed values ('k', 'v', 'us', 0, 1, 1, 1)
+			on conflict (key) do update set fields = prefs_packed.fields || 'w', tombstones = 0`,
 	}
 	conn, err := pgx.Connect(t.Context(), dsn)
 	if err != nil {
@@ -37,5 +43,28 @@ func TestSchema_UpdatesTouchNoIndex(t *testing.T) {
 		if err != nil || updates != 4 || within != updates {
 			t.Errorf("%s: %d of %d updates touched no index (%v)", table, within, updates, err)
 		}
+	}
+}
+
+func TestSchema_FileDescribesTheWholeDatabase(t *testing.T) {
+	r := newPackingRig(t, database(t))
+	r.commit(writesOfAllClasses("k", 0)...)
+	rest := store.SchemaSQL
+	_, paragraphs := store.SchemaParagraphs()
+	for _, paragraph := range paragraphs {
+		rest = strings.Replace(rest, paragraph, "", 1)
+	}
+	if rest = strings.TrimSpace(regexp.MustCompile("--.*").ReplaceAllString(rest, "")); rest != "" {
+		t.Errorf("this is never run:\n%s", rest)
+	}
+	var names []string
+	for _, match := range regexp.MustCompile(`(?m)^create (?:or replace )?(?:table|index|view) (\w+)`).FindAllStringSubmatch(store.SchemaSQL, -1) {
+		names = append(names, match[1])
+	}
+	listed := "'{" + strings.Join(names, ",") + "}'::text[]"
+	for range 2 {
+		r.want("array(select name from unnest("+listed+") name where to_regclass(name) is null)", "{}")
+		r.want("array(select relname from pg_class where relkind = 'r' and relnamespace = 'public'::regnamespace and relname <> all("+listed+") and relname !~ '^("+store.GeneratedTablesPattern+")$')", "{}")
+		r.enable("")
 	}
 }

@@ -29,8 +29,9 @@ const selectFieldTombstones = `(
 	from prefs_field p where removed and (key, field) > ($1, $2) order by key, field limit $3
 	) union all (
 	select key, f.field collate "C", f.stamp, f.origin, f.seq, f.ordinal, position = tombstones and tombstones = cardinality(string_to_array(fields, chr(30)))
-	from prefs_packed p, unpack_prefs(p) with ordinality f(field, value, stamp, origin, seq, ordinal, position)
-	where tombstones > 0 and key >= $1 and value is null and (key, f.field collate "C") > ($1, $2) order by 1, 2 limit $3
+	from (select key, fields, tombstones, p from prefs_packed p where tombstones > 0 and key >= $1 order by key limit $3 + 1) page,
+		unpack_prefs(p) with ordinality f(field, value, stamp, origin, seq, ordinal, position)
+	where value is null and (key, f.field collate "C") > ($1, $2) order by 1, 2 limit $3
 	) order by 1, 2 limit $3`
 
 // FieldTombstones returns up to limit tombstones of removed fields of prefs (map) records. after is the last field of

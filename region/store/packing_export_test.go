@@ -1,0 +1,61 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// These give the tests the text of the schema.
+var (
+	SchemaSQL              = schemaSQL
+	SchemaParagraphs       = schemaParagraphs
+	GeneratedTablesPattern = generatedTablesPattern
+)
+
+// EnablePackingNow is EnablePacking without the pause after a failed attempt.
+func (w *Session) EnablePackingNow(ctx context.Context) error {
+	w.nextPackingAttemptAt = time.Time{}
+	return w.EnablePacking(ctx)
+}
+
+// KnowsAllPrefsKeys starts the scan that fills the Bloom filter of prefs, and reports whether it has ended.
+func (s *Store) KnowsAllPrefsKeys() bool {
+	s.classes.prefs.startKeyScan()
+	return s.classes.prefs.cache.Has("an absent key")
+}
+
+// ReadPrefsKeys reads one page of that scan.
+func (s *Store) ReadPrefsKeys(ctx context.Context, after string) ([]string, error) {
+	keys, _, err := s.classes.prefs.readKeys(ctx, after)
+	return keys, err
+}
+
+// DigestOfRow returns the digest of a class that has one row.
+func DigestOfRow(key, row string) string { return hashRow(key, row).String() }
+
+// PrefsTuplesRead returns the number of rows and index entries of prefs that all connections have read so far.
+func (w *Session) PrefsTuplesRead(ctx context.Context) (n int, err error) {
+	const flush = "select pg_stat_force_next_flush()"
+	_, err = w.conn.Exec(ctx, flush)
+	for _, conn := range w.store.pool.AcquireAllIdle(ctx) {
+		defer conn.Release() // The reverse order keeps the connection that has the plans first in line.
+		_, flushErr := conn.Exec(ctx, flush)
+		err = errors.Join(err, flushErr)
+	}
+	err = errors.Join(err, w.conn.QueryRow(ctx, "select sum(pg_stat_get_tuples_returned(oid))::bigint from pg_class where relname like 'prefs%'").Scan(&n))
+	return n, err
+}
+
+// PlanOfPrefs returns the plan with which the snapshot reads prefs.
+func (s *Snapshot) PlanOfPrefs() (string, error) {
+	if _, err := s.tx.Prepare(s.ctx, "prefs", s.classes.prefs.selectKeyRangeSQL); err != nil {
+		return "", err
+	}
+	rows, _ := s.tx.Query(s.ctx, "explain execute prefs('', '')", pgx.QueryExecModeSimpleProtocol)
+	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
+	return strings.Join(lines, "\n"), err
+}
