@@ -121,13 +121,15 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
 	records := recordsOf(t, w, "us", "wide")[1:3]
 	prefs := records[0]
+	waitForPacking(t, w)
+	w.OK(t, "us", "PATCH", "/prefs/wide", `{"large":`+tooLargeToPack+`}`)
 	for n := range 30 {
 		w.OK(t, "us", "POST", "/batch", prefs.lineOf(100+n, "")+`{"op":"text.splice","key":"wide","at":0,"insert":"x"}`)
 	}
 	w.WaitConverged(t)
 	for _, name := range w.RegionNames() {
 		w.Exec(t, name, w.DatabaseName(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
-			create trigger keep before delete on prefs for each row execute function keep();
+			create trigger keep before delete on prefs_field for each row execute function keep();
 			create trigger keep before delete on text_run for each row when (old.value = 'x') execute function keep()`)
 	}
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
@@ -180,8 +182,9 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{AdjustConfig: func(c *node.Config) { c.Writer.MaxRowsDroppedPerTx = 4 }})
+	waitForPacking(t, w)
 	for _, key := range []string{"wide", "own"} {
-		w.OK(t, "us", "PATCH", "/prefs/"+key, `{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0}`, "X-Ack", "all")
+		w.OK(t, "us", "PATCH", "/prefs/"+key, `{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":`+tooLargeToPack+`}`, "X-Ack", "all")
 	}
 	w.WaitConverged(t)
 	for _, pair := range [][2]string{{"us", "eu"}, {"us", "ap"}, {"eu", "ap"}} {
@@ -191,7 +194,7 @@ func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	w.RemoveStream(t, "eu")
 	for _, name := range w.RegionNames() {
 		w.Exec(t, name, w.DatabaseName(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
-			create trigger keep before delete on prefs for each row when (old.field = 'h') execute function keep()`)
+			create trigger keep before delete on prefs_field for each row when (old.field = 'h') execute function keep()`)
 	}
 	w.Start(t, "eu")
 	w.OK(t, "eu", "PATCH", "/prefs/wide", `{"before":1}`)
