@@ -22,6 +22,8 @@ func ServiceFlags(own ...cli.Flag) []cli.Flag {
 		switch f := flag.(type) {
 		case *cli.StringFlag:
 			f.Sources = variable
+		case *cli.IntFlag:
+			f.Sources = variable
 		case *cli.DurationFlag:
 			f.Sources = variable
 		case *cli.BoolFlag:
