@@ -81,6 +81,7 @@ func printStatusTable(out io.Writer, processes []Process) {
 	}
 	t.Render()
 	printIndexes(out, processes)
+	printPacking(out, processes)
 	printDrains(out, processes)
 	printRemedies(out, processes)
 }

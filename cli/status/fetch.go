@@ -37,7 +37,7 @@ func Fetch(ctx context.Context, topo *topology.Topology) []Process {
 	}
 	for i, p := range read {
 		if p != nil {
-			all[i].Indexes, all[i].Drained = p.Indexes, p.drainedRegions()
+			all[i].Indexes, all[i].Drained, all[i].Packing = p.Indexes, p.drainedRegions(), p.unfinishedPacking()
 			all[i].setProblems(append(p.selfReportedProblems(), byName.networkProblems(topo, p)...))
 		}
 	}
@@ -57,6 +57,7 @@ func (p *Process) AddReported(ctx context.Context, topo *topology.Topology) {
 		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(topo))
 		if err == nil {
 			found, p.Indexes, p.Drained = read.selfReportedProblems(), read.Indexes, read.drainedRegions()
+			p.Packing = read.unfinishedPacking()
 		} else if _, reason := processStateFromError(err); p.State == Ready {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}

@@ -15,6 +15,7 @@ type Process struct {
 
 	Problems []region.Problem     `json:"problems,omitempty"`
 	Indexes  []region.IndexStatus `json:"indexes,omitempty"`
+	Packing  *region.JobStatus    `json:"packing,omitempty"` // set while a region packs its prefs, or waits to do so
 	Drained  []string             `json:"drained,omitempty"` // the regions that a router avoids because of `pangea drain`
 }
 

@@ -67,7 +67,7 @@ func rootCommand() *cli.Command {
 			withHelpCategory("1. Try a world on this machine", append(local.LocalStackCommands(), local.SandboxCommand(),
 				commandGroup("compose", "run the world in containers; needs a checkout", local.ComposeCommands()))...),
 			withHelpCategory("2. Read and write records", append(records.Commands(), importer.Command())...),
-			withHelpCategory("3. Operate a world, local or deployed", local.OperatorCommands()...),
+			withHelpCategory("3. Operate a world, local or deployed", append(local.OperatorCommands(), local.UnpackCommand(region.New().Flags))...),
 			withHelpCategory("4. Serve as one process of a world", region.New(), router.New(), witness.New()),
 			withHelpCategory("5. Test with load and faults", gen.New(), withoutRootFlag(chaos.New()), nemesis.Command(), bench.Command(),
 				commandGroup("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),

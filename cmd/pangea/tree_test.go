@@ -53,6 +53,7 @@ func TestPangea_Explains(t *testing.T) {
 	for words, want := range map[string]string{
 		"upp":                   "no command \"upp\": the commands are up,",
 		"exp moon":              "no command \"moon\": the commands are all,",
+		"unpack eu":             "`pangea unpack --region NAME`",
 		"status --jsn":          "see `pangea status -help`",
 		"chaos partition mars":  `"mars"`,
 		"-root /nowhere verify": "`pangea up` writes one",
@@ -89,7 +90,7 @@ func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 	want := strings.Fields(`
 		Try     up demo down clean boards postgres sandbox compose
 		Read    get put delete list watch conflicts export import
-		Operate status logs psql verify world cert drain erase stock
+		Operate status logs psql verify world cert drain erase stock unpack
 		Serve   region router witness
 		Test    gen chaos nemesis bench exp toxiproxy-server`)
 	if !slices.Equal(firstWords, want) {

@@ -10,7 +10,7 @@ import (
 )
 
 // SwapRegionExecutable kills a region's process and restarts it with the given executable. An empty path selects the
-// default. It does not wait for readiness.
+// default. It unpacks the database for any other, which may be older. It does not wait for readiness.
 func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
@@ -32,6 +32,7 @@ func (s *Stack) SwapRegionExecutable(ctx context.Context, region, program string
 		if program == "" {
 			return os.Remove(link)
 		}
+		s.tryToUnpack(ctx, region)
 		if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 			return err
 		}
