@@ -150,12 +150,19 @@ func tagsMatchWrites(a request.Response, payloads []WritePayload) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
 }
 
+// unpackableValueBytes is the size of a value with which a region cannot store a prefs record as one row.
+const unpackableValueBytes = 2000
+
 // fillRandomPrefsWrite makes op set one field to a unique value or, one time in eight, remove the field.
+// In a workload with large records, one field is long and short by turns, so that its record changes its layout.
 func (w *Workload) fillRandomPrefsWrite(op *Op) {
 	field := w.rand.IntN(numDistinctTagsAndFields)
 	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
 	if w.rand.IntN(8) == 0 {
 		patch = fmt.Appendf(patch[:0], `{"field-%d":null}`, field)
+	}
+	if w.cfg.MaxPrefsFields > 0 && op.Index%4 == 0 {
+		patch = fmt.Appendf(patch[:0], `{"field-0":"value-%0*d"}`, int(op.Index/4%2)*unpackableValueBytes, op.Index)
 	}
 	op.Kind, op.Request = Patch, request.PatchPrefs(op.Key, patch)
 }
