@@ -88,6 +88,7 @@ func upgrade(t *testing.T, from release) {
 	w.deletes(t)
 	w.claimsOnce(t)
 	w.lab(t, "verify")
+	w.checkSchemas(t)
 	if from.commit == "210faf3" {
 		w.write(t, w.Topology().Regions[0], "DELETE /profile/survivor") // or a region would, while its ledger is compared with the next load
 		w.changesToTLS(t)
@@ -141,6 +142,12 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 func (w *world) checkHistory(t *testing.T, h *history.History) {
 	t.Helper()
 	w.checkHandlesAvailable(t, h)
+	w.auditHistory(t, h)
+}
+
+// auditHistory is checkHistory without the demand that handles were available.
+func (w *world) auditHistory(t *testing.T, h *history.History) {
+	t.Helper()
 	state, err := audit.ReadFinalState(w.ctx, audit.Config{History: h, Regions: gen.RegionEndpoints(w.Topology()), ConvergenceTimeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
