@@ -105,8 +105,8 @@ func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {
 	switch {
 	case k == Batches:
 		return later(at, last.End.Add(s.pauseOfBatches()))
-	case k == Merges && q.MergeIsSmall:
-		return later(at, s.servedAt[Merges].Add(s.MinMergeInterval))
+	case k == Merges && q.MergeIsSmall: // It can join the requests that are expected.
+		return later(later(at, s.groupCompleteAt(q)), s.servedAt[Merges].Add(s.MinMergeInterval))
 	}
 	return at
 }

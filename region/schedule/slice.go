@@ -31,12 +31,19 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
 }
 
-// Rows returns how many rows the next transaction of the bulk work k should have.
-func (s *Scheduler) Rows(k Kind, now time.Time) int { return s.rowCosts[k].Rows(s.Slice(k, now)) }
+// Rows returns how many rows the next transaction of the bulk work k should have. A merge that is small enough
+// to join requests is not divided either.
+func (s *Scheduler) Rows(k Kind, now time.Time) int {
+	rows := s.rowCosts[k].Rows(s.Slice(k, now))
+	if k == Merges {
+		return max(rows, s.SmallMergeRows())
+	}
+	return rows
+}
 
 // SmallMergeRows returns the size up to which a merge may join a commit of requests. It grows with those commits, so that
 // it covers what peers write under the same load.
-func (s *Scheduler) SmallMergeRows() int { return min(100+4*s.last[Requests].ExpectedRequests, 500) }
+func (s *Scheduler) SmallMergeRows() int { return min(100+8*s.last[Requests].ExpectedRequests, 500) }
 
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {
