@@ -173,7 +173,7 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 		if m.Name == "" && n > 0 && (len(o.rows) != 1 || o.rows[0].Name != "") {
 			o, known = cachedRecord[R]{}, true
 		}
-		if known || t.oneRowPerKey {
+		if (known || t.oneRowPerKey) && (s != nil || !rows.IsBulk) {
 			t.put(s, m.Key, t.withRow(o, m.Name, cell.New)).noteCommit(t.cache.commits)
 		}
 	}

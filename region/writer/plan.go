@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -21,6 +22,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 	if err != nil {
 		return nil, err
 	}
+	rows.IsBulk = g.kind == schedule.Batches
 	tx, c := w.applyEntries(rows, g.piggybackedMerge)
 	head := w.session.Head()
 	p := state.NewPlan(tx, region.Entry{
