@@ -9,5 +9,5 @@
 //     requests. It grows to maxIdleSlice while no request comes.
 //   - While the backlog of merges or of garbage grows, their slices grow with it, and batches pause. Clients thus slow
 //     down until the backlog is flat. A large backlog that shrinks slows nobody.
-//   - Batches also pause while a peer falls behind in applying this region's log.
+//   - Batches also pause briefly while requests arrive, and longer while a peer falls behind in applying this region's log.
 package schedule

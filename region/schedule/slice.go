@@ -53,7 +53,12 @@ func (s *Scheduler) pressure(k Kind) float64 {
 // pauseOfBatches returns the time between the end of a slice of batches and the start of the next.
 func (s *Scheduler) pauseOfBatches() time.Duration {
 	slices := max(s.pressure(Merges), s.pressure(Garbage), float64(s.PeerLag-toleratedPeerLag)/float64(peerLagPerPause))
-	return min(scale(s.last[Batches].took(), min(slices, maxPausePerSlice)), maxPause)
+	pause := min(scale(s.last[Batches].took(), min(slices, maxPausePerSlice)), maxPause)
+	if s.last[Batches].Start.Sub(s.last[Requests].End) < idleTimePerSlice*minSlice {
+		// Parsing, shipping and the client need processors too. Without idle time, requests would queue for those.
+		return max(pause, minSlice-s.fixedCost.estimate())
+	}
+	return pause
 }
 
 func scale(d time.Duration, factor float64) time.Duration { return time.Duration(float64(d) * factor) }
