@@ -24,8 +24,10 @@ func TestDatabases_WithDifferentSettingsConverge(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true})
 	recreateDatabase(t, w, "us", "encoding SQL_ASCII")
 	recreateDatabase(t, w, "eu", "locale_provider icu icu_locale 'de-u-ka-shifted-kn'")
-	w.Exec(t, "eu", w.DatabaseName("eu"), "create publication cdc for all tables; alter database "+w.DatabaseName("eu")+" set default_transaction_isolation = serializable")
+	w.Exec(t, "eu", w.DatabaseName("eu"), "alter database "+w.DatabaseName("eu")+" set default_transaction_isolation = serializable")
 	w.StartAll(t)
+	waitForPacking(t, w)
+	w.Exec(t, "eu", w.DatabaseName("eu"), "create publication cdc for all tables")
 	for i, key := range []string{"a10", "a9", "B", "a-z", "ä", "€"} {
 		at := w.RegionNames()[i%2]
 		w.OK(t, at, "PUT", "/profile/"+key, `"Zo\u00eb"`)

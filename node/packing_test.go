@@ -32,7 +32,7 @@ func TestErasure_CoversBothLayoutsOfPrefs(t *testing.T) {
 	w.OK(t, "us", "PATCH", "/prefs/other", `{"a":1}`)
 	w.Stop(t, "us")
 	w.Exec(t, "us", w.DatabaseName("us"), `analyze prefs_packed; insert into prefs_field select key, f.* from prefs_packed p, unpack_prefs(p) f;
-		delete from prefs_packed; update layout set packed_up_to = ''; analyze prefs_field`)
+		delete from prefs_packed; update storage_layout set packed_up_to = ''; analyze prefs_field`)
 	w.Start(t, "us")
 	w.WaitReady(t, "us")
 	waitCount(t, w, "us", "select count(*) from prefs_packed, layout where packed_up_to is null", 21)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -147,8 +148,8 @@ func (b *batchRequest) commitChunk() {
 	}
 	if b.chunkIsRefused = b.writerRefusedAll(); b.chunkIsRefused {
 		b.refusal = region.ErrOverloaded
-		b.failLines(b.refusal, true)
-	} else if len(claims) > 0 {
+	}
+	if len(claims) > 0 {
 		b.commitHandles(claims)
 	}
 	b.encodeResults()
@@ -160,7 +161,10 @@ func (b *batchRequest) renewDeadline() {
 
 // commitHandles has the owners decide the valid handle lines of the current chunk, each as a single request.
 func (b *batchRequest) commitHandles(claims []region.Write) {
-	results, errs := b.api.Handles.ClaimOrReleaseEach(b.ctx, claims, b.forwardedHeaders(), b.handleAckOptions())
+	results, errs := make([]region.Result, len(claims)), slices.Repeat([]error{b.refusal}, len(claims))
+	if b.refusal == nil {
+		results, errs = b.api.Handles.ClaimOrReleaseEach(b.ctx, claims, b.forwardedHeaders(), b.handleAckOptions())
+	}
 	i := 0
 	for n := range b.chunkLines {
 		if l := &b.chunkLines[n]; l.err == nil && l.isHandle() {

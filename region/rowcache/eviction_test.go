@@ -78,3 +78,19 @@ func TestCache_ANewWorkingSetReplacesTheOld(t *testing.T) {
 		}
 	}
 }
+
+func TestCache_BulkWorkUpdatesRecordsButAddsNone(t *testing.T) {
+	c := newShared()
+	c.Profile.BeginKeyScan().Add(nil, true)
+	c.Update(profiles("old", "cached"), nil)
+	rows := profiles("new", "cached", "created")
+	rows.IsBulk = true
+	c.Update(rows, nil)
+	value := ""
+	if c.Profile.Read("cached", func(_ string, r crdt.Register) { value = r.Value }); value != "new" {
+		t.Errorf("the cached record has the value %q", value)
+	}
+	if c.Profile.Has("created") {
+		t.Error("the new record is cached, or counts as absent")
+	}
+}

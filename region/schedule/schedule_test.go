@@ -160,3 +160,20 @@ func TestNext_AfterACommitOfRequests(t *testing.T) {
 		}
 	}
 }
+
+func TestScheduler_BatchesLeaveIdleTimeOnlyBesideRequests(t *testing.T) {
+	(&model{fixed: ms / 4, bulk: []Kind{Batches}}).run().wantShare(t, Batches, 0.99, 1.01)
+	(&model{fixed: ms / 4, bulk: []Kind{Batches}, requestEvery: 5 * ms}).run().wantShare(t, Batches, 0.45, 0.65)
+}
+
+func TestScheduler_ASmallMergeWaitsForExpectedRequestsAndStaysWhole(t *testing.T) {
+	var s Scheduler
+	now := time.Unix(1e9, 0)
+	s.Record(Transaction{Kind: Requests, Start: now.Add(-3 * ms), End: now, Rows: 50, Committed: true, ExpectedRequests: 50})
+	if _, at, _ := s.Next(now, Queues{Length: [NumKinds]int{Merges: 1}, MergeIsSmall: true}); at.Sub(now) != 3*ms {
+		t.Errorf("the merge waits %v, want as long as the last commit took", at.Sub(now))
+	}
+	if rows := s.Rows(Merges, now); rows < s.SmallMergeRows() {
+		t.Errorf("a slice has %d rows, although %d may join requests", rows, s.SmallMergeRows())
+	}
+}

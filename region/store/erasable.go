@@ -133,10 +133,21 @@ func (s *Store) AnalyzeTables(ctx context.Context) error {
 }
 
 // analyzeSQL returns a transaction that analyzes table. Packing often empties prefs_field, so that table gets a row for
-// the duration.
+// the duration. If the usual sample of pages misses that row, the largest sample is taken.
 func analyzeSQL(table string) string {
 	if table != "prefs_field" {
 		return "analyze " + table
 	}
-	return "insert into prefs_field values ('', '-', '0', 0, '', 0, 0); analyze prefs_field; delete from prefs_field where key = ''"
+	return `do $$ begin
+		insert into prefs_field values ('', '-', '0', 0, '', 0, 0);
+		loop
+			analyze prefs_field;
+			exit when (select reltuples > 0 from pg_class where oid = 'prefs_field'::regclass);
+			if current_setting('default_statistics_target') = '10000' then
+				raise 'ANALYZE has found no row in prefs_field: run "vacuum full prefs_field"';
+			end if;
+			set local default_statistics_target = 10000;
+		end loop;
+		delete from prefs_field where key = '';
+	end $$`
 }

@@ -25,6 +25,7 @@ begin
         alter view prefs rename to prefs_replaced;
         alter table prefs_field rename to prefs;
         create view prefs_field as select *, ctid from prefs;
+        execute (select 'alter view prefs_field owner to ' || relowner::regrole from pg_class where oid = 'prefs'::regclass);
         -- The table still has the grants from before packing, which may have been revoked from the view since.
         for command in
             select format('revoke select on prefs from %s cascade', case grantee when 0 then 'public' else grantee::regrole::text end)

@@ -51,9 +51,13 @@ func (w *Session) EnablePacking(ctx context.Context) error {
 		return nil
 	}
 	w.nextPackingAttemptAt = time.Now().Add(packingRetryInterval)
+	if !storesUnicode(*w.store.databaseEncoding.Load()) { // Such a database sorts the names of fields differently.
+		w.store.packing.obstacle.Store(new("the conversion of the database to UTF8"))
+		return nil
+	}
 	dependents, err := w.switchLayout(ctx, fmt.Sprintf("set local lock_timeout = '%s'; lock prefs_field", packingLockTimeout), fmt.Sprintf(`
 		update schema_version set version = %d;
-		update layout set packed_up_to = '', rows_to_pack = (select greatest(reltuples, pg_stat_get_live_tuples(oid)) from pg_class where oid = 'prefs_field'::regclass)`,
+		update storage_layout set packed_up_to = '', rows_to_pack = (select greatest(reltuples, pg_stat_get_live_tuples(oid)) from pg_class where oid = 'prefs_field'::regclass)`,
 		packedSchemaVersion))
 	switch {
 	case dependents != "":
@@ -104,9 +108,9 @@ func (s *Store) NextToPack(ctx context.Context, limit int) (step PackingStep, er
 	}
 	step.IsEnabled = true
 	err = s.pool.QueryRow(ctx, `select array_agg(key) filter (where n <= $2 and bytes <= $3), coalesce(max(key), ''), coalesce(sum(n), 0)::bigint,
-			(select rows_to_pack from layout where one)
+			(select rows_to_pack from storage_layout where one)
 		from (select key, count(*) as n, coalesce(sum(bytes), 0) as bytes from (
-			select key, octet_length(value) as bytes from prefs_field where key > (select packed_up_to from layout where one) order by key limit $1) page
+			select key, octet_length(value) as bytes from prefs_field where key > (select packed_up_to from storage_layout where one) order by key limit $1) page
 		group by key) records`, limit, maxFieldsToPack, maxBytesToPack).Scan(&step.Keys, &step.LastKey, &step.Rows, &step.RowsLeft)
 	step.RowsLeft = max(step.RowsLeft, step.Rows)
 	return step, wrapUnavailable("find prefs to pack", err)
@@ -116,7 +120,7 @@ func (s *Store) NextToPack(ctx context.Context, limit int) (step PackingStep, er
 func (s *Store) FinishPackingStep(ctx context.Context, step PackingStep) error {
 	b := &pgx.Batch{}
 	b.Queue("select set_config('synchronous_commit', 'off', true)")
-	b.Queue("update layout set packed_up_to = nullif($1, ''), rows_to_pack = $2 where one and packed_up_to is not null", step.LastKey, step.RowsLeft-step.Rows)
+	b.Queue("update storage_layout set packed_up_to = nullif($1, ''), rows_to_pack = $2 where one and packed_up_to is not null", step.LastKey, step.RowsLeft-step.Rows)
 	return wrapUnavailable("save the progress of packing", s.pool.SendBatch(ctx, b).Close())
 }
 

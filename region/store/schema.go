@@ -28,8 +28,11 @@ const (
 	newestSchemaVersion   = packedSchemaVersion
 )
 
+// This does not compile once a log format would get the version of packing. schemaVersionFor must then skip it.
+const _ = uint(packedSchemaVersion - 1 - initialSchemaVersion - int(format.Newest))
+
 // raiseSchemaVersion records the use of a feature that needs the version $1.
-const raiseSchemaVersion = `with features as (update layout set feature_version = $1 where feature_version < $1)
+const raiseSchemaVersion = `with features as (update storage_layout set feature_version = $1 where feature_version < $1)
 	update schema_version set version = $1 where version < $1`
 
 // generatedTablesPattern matches the names of the tables that schema.sql does not list.
@@ -40,7 +43,7 @@ func schemaVersionFor(v format.Version) int32 { return int32(v) + initialSchemaV
 
 // appliedFormatSQL returns a query for the newest log format that the database has applied. Packing does not affect it.
 func appliedFormatSQL() string {
-	return fmt.Sprintf("select case when feature_version >= %d then feature_version - %d else 0 end from layout where one", schemaVersionFor(format.Deletion), schemaVersionFor(0))
+	return fmt.Sprintf("select case when feature_version >= %d then feature_version - %d else 0 end from storage_layout where one", schemaVersionFor(format.Deletion), schemaVersionFor(0))
 }
 
 // schemaParagraphs returns the paragraphs of schema.sql, and the name of the first relation that each creates.
@@ -89,9 +92,9 @@ func (w *Session) createSchema(ctx context.Context) error {
 // loadSchemaVersion reads which features and which layout the database uses. Older releases raise only schema_version.
 func (w *Session) loadSchemaVersion(ctx context.Context) error {
 	var isPacked bool
-	_, err := w.conn.Exec(ctx, "update layout set feature_version = version from schema_version where version > feature_version and version < $1", packedSchemaVersion)
+	_, err := w.conn.Exec(ctx, "update storage_layout set feature_version = version from schema_version where version > feature_version and version < $1", packedSchemaVersion)
 	if err == nil {
-		err = w.conn.QueryRow(ctx, "select feature_version, ("+appliedFormatSQL()+"), "+isPackedSQL+" from layout").Scan(&w.schemaVersion, &w.head.MaxAppliedFormat, &isPacked)
+		err = w.conn.QueryRow(ctx, "select feature_version, ("+appliedFormatSQL()+"), "+isPackedSQL+" from storage_layout").Scan(&w.schemaVersion, &w.head.MaxAppliedFormat, &isPacked)
 	}
 	if err != nil {
 		return wrapUnavailable("read the schema's version", err)

@@ -136,14 +136,14 @@ returns table (field text, value text, stamp bigint, origin text, seq bigint, or
 $$;
 grant execute on function unpack_prefs to public;
 
-create table layout (
+create table storage_layout (
     one             boolean primary key default true check (one),
     feature_version int    not null default 0,  -- what schema_version would be without packing
     packed_up_to    text,                       -- the last key that the job has examined; null unless it is in progress
     rows_to_pack    bigint not null default 0   -- an estimate
 );
-alter table layout alter packed_up_to set statistics 0;
-insert into layout default values;
+alter table storage_layout alter packed_up_to set statistics 0;
+insert into storage_layout default values;
 
 create table handle (
     name     text collate "C" primary key,

@@ -47,7 +47,7 @@ type Session struct {
 	standbyWaitCancelled bool // whether a commit may have missed the synchronous standby
 
 	head                   LogHead
-	schemaVersion          int32 // lower bound of layout.feature_version
+	schemaVersion          int32 // lower bound of storage_layout.feature_version
 	commitCountAtOpen      int64 // commit count when the session opened
 	sessionNumber          int64 // serial number of this session within the process; 0 until EnableReads assigns it
 	positions              map[crdt.Origin]region.LogProgress

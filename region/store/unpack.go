@@ -27,7 +27,7 @@ func (w *Session) Unpack(ctx context.Context, progress func(done, total int)) (w
 		err = w.unpackRecords(ctx, progress)
 	}
 	if err == nil {
-		dependents, err = w.switchLayout(ctx, "lock prefs", "update schema_version set version = feature_version from layout; update layout set packed_up_to = null")
+		dependents, err = w.switchLayout(ctx, "lock prefs", "update schema_version set version = feature_version from storage_layout; update storage_layout set packed_up_to = null")
 	}
 	switch {
 	case dependents != "":
@@ -44,7 +44,7 @@ func (w *Session) Unpack(ctx context.Context, progress func(done, total int)) (w
 func (w *Session) unpackRecords(ctx context.Context, progress func(done, total int)) error {
 	var done, total int
 	// If a region opens the database before all is unpacked, it packs from the first key again.
-	err := w.conn.QueryRow(ctx, "update layout set packed_up_to = '' returning (select count(*) from prefs_packed)").Scan(&total)
+	err := w.conn.QueryRow(ctx, "update storage_layout set packed_up_to = '' returning (select count(*) from prefs_packed)").Scan(&total)
 	for after, moved := "", 1; err == nil && moved > 0; done += moved {
 		progress(done, total)
 		err = w.conn.QueryRow(ctx, unpackNextRecords, after, recordsPerUnpackingStep).Scan(&moved, &after)

@@ -59,7 +59,7 @@ func TestUpgrade_WithExpiringRecords(t *testing.T) {
 	w.lab(t, "verify")
 	for _, r := range regions {
 		regiontest.Eventually(t, 2*time.Minute, func() string {
-			rows := "select (select feature_version from layout) || ' ' || count(*) from (select key from life union all select key from profile union all " +
+			rows := "select (select feature_version from storage_layout) || ' ' || count(*) from (select key from life union all select key from profile union all " +
 				"select key from prefs union all select key from counter union all select key from tags union all select key from text_run) all_rows where key like 'short%'"
 			if got, err := output(ctx, filepath.Join(w.new, "pangea"), "-root", w.root, "psql", r.Name, "-Atc", rows); got != "12 0" {
 				return fmt.Sprintf("%s has this version of the schema and so many rows of expired records: %s, %v", r.Name, got, err)
