@@ -34,6 +34,7 @@ type importer struct {
 	report                *report
 	check, merge, restock bool
 	retryFor              time.Duration // how long a chunk is retried while no other chunk succeeds
+	tagsAreNew            atomic.Bool   // whether the latest chunk had only single tags that the region lacked
 	successes             atomic.Int64
 }
 
@@ -75,10 +76,30 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 	return inputErr
 }
 
-// importChunk imports the valid rows of c. Each attempt begins with a read, and so repeats only what is missing.
+// importChunk imports the valid rows of c. Each retry begins with a read, and so repeats only what is missing.
 func (im *importer) importChunk(ctx context.Context, c *chunk) error {
 	valid := slices.DeleteFunc(slices.Clone(c.records), func(r *record) bool { return r.err != nil })
-	return im.retry(ctx, func() error { return im.attempt(ctx, valid) })
+	onlyAdds := !im.check && len(valid) > 0 && !slices.ContainsFunc(valid, func(r *record) bool { return len(r.tags) != 1 || r.expires != nil })
+	if !onlyAdds || !im.tagsAreNew.Load() || !im.addTagsUnread(ctx, valid) {
+		if err := im.retry(ctx, func() error { return im.attempt(ctx, valid) }); err != nil {
+			return err
+		}
+	}
+	im.tagsAreNew.Store(onlyAdds && !slices.ContainsFunc(valid, func(r *record) bool { return r.err != nil || r.difference == "" }))
+	return nil
+}
+
+// addTagsUnread adds the tag of each record without the read, which is a quarter of the cost. The region reports which
+// tags were new. The result is false if the chunk needs another attempt.
+func (im *importer) addTagsUnread(ctx context.Context, records []*record) bool {
+	w := writer{importer: im}
+	for _, r := range records {
+		w.line(ctx, r).Next(client.Report(&r.outcome)).AddTag(r.Key, r.tags[0])
+	}
+	if w.flush(ctx); w.err == nil {
+		im.successes.Add(1)
+	}
+	return w.err == nil
 }
 
 // waitForSecondRegion waits until a peer has stored all writes of the region, including those of an earlier run. It
