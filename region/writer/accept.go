@@ -92,7 +92,7 @@ func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []erro
 	}
 	defer release()
 	if r.kind == schedule.Batches && !r.continues {
-		refusal := time.AfterFunc(max(maxQueueTime-time.Since(r.admittedAt), targetQueueTime), r.refuseUnlessBegun)
+		refusal := time.AfterFunc(max(maxQueueTime-time.Since(r.admittedAt), time.Second/2), r.refuseUnlessBegun)
 		defer refusal.Stop()
 	}
 	w.queues.push(r)

@@ -13,7 +13,7 @@ import (
 const (
 	// A request is late if it reaches the writer after more than targetQueueTime and lateAfterCommits. Time alone is not
 	// enough, because one slow commit is not an overload.
-	targetQueueTime, lateAfterCommits = 500 * time.Millisecond, 4
+	targetQueueTime, lateAfterCommits = 150 * time.Millisecond, 4
 	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
 	maxQueueTime = 3 * time.Second
@@ -121,11 +121,11 @@ func (q *queues) pop(kind schedule.Kind) {
 func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	waited := now.Sub(r.admittedAt)
-	if waited < targetQueueTime/2 {
+	waited, commits := now.Sub(r.admittedAt), q.commits[r.kind]-r.commitsAtAdmission
+	if waited < targetQueueTime/2 || commits <= 1 {
 		q.limit = min(q.limit+1, q.maxAdmitted)
 	}
-	if waited <= targetQueueTime || q.commits[r.kind]-r.commitsAtAdmission <= lateAfterCommits {
+	if waited <= targetQueueTime || commits <= lateAfterCommits {
 		return false
 	}
 	q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
