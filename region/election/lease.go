@@ -130,6 +130,7 @@ func (c *Election) triggerStep() {
 func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {
+		defer s.term.awaitFirstWaiter(ctx, p)()
 		follows := func(r *region.Report) bool {
 			return r.Vote != nil && r.Vote.Assignment.Leader(s.homeRegion) == s.term.leader
 		}
@@ -147,6 +148,24 @@ func (s *LeaseGuard) Confirm(ctx context.Context, p region.Position) error {
 		return errDatabaseReplaced
 	}
 	return nil
+}
+
+// awaitFirstWaiter lets only the first of the requests in the log entry at p watch the peers, until it calls done.
+// Otherwise each report and commit would wake the thousands of claims of a batch.
+func (t *term) awaitFirstWaiter(ctx context.Context, p region.Position) (done func()) {
+	own := make(chan struct{})
+	first, exists := t.quorumWaits.LoadOrStore(p, own)
+	if !exists {
+		return func() {
+			t.quorumWaits.Delete(p)
+			close(own)
+		}
+	}
+	select {
+	case <-first.(chan struct{}):
+	case <-ctx.Done():
+	}
+	return func() {}
 }
 
 // waitForLease confirms that this process was the leader at some point during the request. It waits until the lease is

@@ -3,6 +3,7 @@ package election
 import (
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,8 @@ import (
 // never resumes after it has ended, because peers that see the resignation accept a successor without waiting for the
 // lease to expire.
 type term struct {
+	quorumWaits sync.Map // for each log entry on which a request waits, a channel that is closed when that wait ends
+
 	leader               region.Leader
 	catchUpTarget        crdt.Vector   // log entries to apply before serving as leader; nil until a quorum follows this leader
 	catchUpPeers         regionSet     // the followers with which the new leader must catch up
