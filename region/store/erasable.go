@@ -57,9 +57,9 @@ func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Ke
 func (l *tableLayout) findErasableSQL() string {
 	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
-			or exists (select from %[2]s and key = found and %[3]s) or not exists (select from %[2]s and key = found)
+			or (%[3]s) is not null or not exists (select from %[2]s and key = found)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
-		l.selectKeysSQL, lifecycle, whereIsExpiryRow, valuesInKeyRangesSQL(l.storedKeysSQL()+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
+		l.selectKeysSQL, lifecycle, l.expirySQL("found"), valuesInKeyRangesSQL(l.storedKeysSQL()+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
 }
 
 func erasableHandlesSQL() string {

@@ -19,6 +19,10 @@ import (
 // reserved.
 const whereHandleReleased = "claimant is null and reserved is null"
 
+// whereHandleClaimed does not imply the condition of the index handle_claims. While the table is small, Postgres might
+// otherwise plan to find each name by a scan of that whole index.
+const whereHandleClaimed = "num_nulls(claimant) = 0"
+
 // selectHandles selects unique names as last-writer-wins registers, whose value is an encoded region.HandleState.
 const selectHandles = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
 
@@ -32,8 +36,8 @@ func newHandleStore(s *Store) handleStore {
 	return handleStore{&classTable[string, crdt.Register]{
 		tableLayout: tableLayout{
 			class: region.Handle, table: "handle", keyColumn: "name", rowsCountAsSurvivingWrites: true,
-			selectKeysSQL:          "select name as key from handle where claimant is not null",
-			selectRecordContentSQL: "select '', claimant from handle where name = wanted and claimant is not null",
+			selectKeysSQL:          "select name as key from handle where " + whereHandleClaimed,
+			selectRecordContentSQL: "select '', claimant from handle where name = wanted and " + whereHandleClaimed,
 			selectForReportViewSQL: "select name as key, claimant as value from handle where claimant is not null",
 		},
 		readBatcher:      readBatcher[string, crdt.Register]{store: s, selectByKeysSQL: selectHandles + " where name = any($1)", scan: scanRegisters},
