@@ -25,13 +25,14 @@ import (
 )
 
 // pangea runs a command against the region of w, and fails the test if it does not succeed.
-func pangea(t *testing.T, w *regiontest.World, in io.Reader, out io.Writer, line string) {
+func pangea(t *testing.T, w *regiontest.World, in io.Reader, out io.Writer, line string) (messages string) {
 	t.Helper()
 	var stderr strings.Builder
 	root := &cli.Command{Name: "pangea", Reader: in, Writer: out, ErrWriter: &stderr, Commands: append(records.Commands(), Command())}
 	if err := root.Run(t.Context(), strings.Fields("pangea "+strings.Replace(line+" ", " ", " --address "+w.URL("us", "")+" ", 1))); err != nil {
 		t.Errorf("%s: %v\n%s", line, err, &stderr)
 	}
+	return stderr.String()
 }
 
 // TestRoundTrip checks that whatever the API accepts is exported and imported unchanged. PANGEA_SEED selects other records.
@@ -169,4 +170,18 @@ func (g *generator) writeRecordsAtLimits() {
 	g.write("POST", "tags", "/add", strings.Fields(repeat(maxTagsPerQuery+1, `{"tag":"%03d`+strings.Repeat("<", maxNameBytes-3)+`"} `))...)
 	g.write("POST", "text", "/splice", slices.Repeat([]string{`{"insert":"` + strings.Repeat("abc\u200f", maxTextChars/40) + `"}`}, 10)...)
 	g.write("POST", "text", "/splice", `{"insert":"a"}`, `{"at":0,"delete":1}`)
+}
+
+// After some chunks of new tags, the import stops reading. It must still count the tags that the region has.
+func TestImport_CountsExistingTagsAfterManyNewOnes(t *testing.T) {
+	tier.WithoutRaceDetector(t)
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
+	t.Chdir(t.TempDir())
+	w.RetryBatch(t, "us", repeat(500, `{"op":"tags.add","key":"old","tag":"t%d"}`+"\n"))
+	input := "id,tag\n" + repeat(10_000, "k%d,t\n") + repeat(500, "old,t%d\n")
+	for _, want := range []string{"10000 written, 500 unchanged", "0 written, 10500 unchanged"} {
+		if got := pangea(t, w, strings.NewReader(input), io.Discard, "import - --class tags --key {id} --value {tag} --timeout 1m"); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
 }

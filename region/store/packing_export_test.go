@@ -37,8 +37,8 @@ func (s *Store) ReadPrefsKeys(ctx context.Context, after string) ([]string, erro
 // DigestOfRow returns the digest of a class that has one row.
 func DigestOfRow(key, row string) string { return hashRow(key, row).String() }
 
-// PrefsTuplesRead returns the number of rows and index entries of prefs that all connections have read so far.
-func (w *Session) PrefsTuplesRead(ctx context.Context) (n int, err error) {
+// TuplesRead returns how many rows and index entries all connections have read of the relations with a prefix.
+func (w *Session) TuplesRead(ctx context.Context, prefix string) (n int, err error) {
 	const flush = "select pg_stat_force_next_flush()"
 	_, err = w.conn.Exec(ctx, flush)
 	for _, conn := range w.store.pool.AcquireAllIdle(ctx) {
@@ -46,7 +46,7 @@ func (w *Session) PrefsTuplesRead(ctx context.Context) (n int, err error) {
 		_, flushErr := conn.Exec(ctx, flush)
 		err = errors.Join(err, flushErr)
 	}
-	err = errors.Join(err, w.conn.QueryRow(ctx, "select sum(pg_stat_get_tuples_returned(oid))::bigint from pg_class where relname like 'prefs%'").Scan(&n))
+	err = errors.Join(err, w.conn.QueryRow(ctx, "select sum(pg_stat_get_tuples_returned(oid))::bigint from pg_class where starts_with(relname, $1)", prefix).Scan(&n))
 	return n, err
 }
 

@@ -56,12 +56,12 @@ func (r packingRig) insertRecords(first, last int, alsoPacked bool) {
 func (r packingRig) checkRowsRead(when string) {
 	const middle = "k/12000"
 	ctx, s := r.t.Context(), r.store
-	before, err := r.PrefsTuplesRead(ctx)
+	before, err := r.TuplesRead(ctx, "prefs")
 	r.must(err)
 	check := func(what string, limit int) func(any, error) {
 		return func(_ any, err error) {
 			r.must(err)
-			after, err := r.PrefsTuplesRead(ctx)
+			after, err := r.TuplesRead(ctx, "prefs")
 			if r.must(err); after-before > limit {
 				r.t.Errorf("%s, %s reads %d tuples", when, what, after-before)
 			}
@@ -92,4 +92,19 @@ func (r packingRig) checkRowsRead(when string) {
 		}
 		return err
 	}))
+}
+
+func TestHandles_AreFoundByNameWithAPlanForTheEmptyTable(t *testing.T) {
+	r := packingRig{headRig: headRig{t: t, dsn: database(t)}}
+	r.store, r.Session = openWith(t, store.Config{DSN: r.dsn})
+	for _, rows := range []int{0, 5000} {
+		r.exec(fmt.Sprintf("insert into handle select i, i, 1, 'eu', 1, 1 from generate_series(1, %d) i", rows))
+		_, err := r.store.Read(t.Context(), []region.Ref{{Class: region.Handle, Key: "999"}}, nil, 1<<20)
+		r.must(err)
+		_, err = r.store.List(t.Context(), region.Range{Class: region.Handle, After: "9", Limit: 5, MaxSkippedRows: 100}, 1<<20)
+		r.must(err)
+	}
+	_, err := r.TuplesRead(t.Context(), "handle")
+	r.must(err)
+	wantText(t, r.dsn, "select string_agg(indexrelname, ' ') from pg_stat_user_indexes where relname = 'handle' and idx_tup_read > 0", "handle_pkey")
 }
