@@ -12,6 +12,12 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
+// countPackedFieldsSQL selects origins and their numbers of packed fields. It unpacks only rows with several versions.
+const countPackedFieldsSQL = `select found.* from prefs_packed p, lateral (
+		select octet_length(fields) - octet_length(replace(fields, chr(30), '')) + 1 as n,
+		       octet_length(fields) - octet_length(replace(fields, chr(31), '')) as separators offset 0) size,
+	lateral (select p.origin, n where separators = 2 * n union all select origin, 1 from unpack_prefs(p) where separators > 2 * n) found`
+
 // liveRowsCTE returns the common table expression "live", which counts the existing rows by data class and by the log
 // that wrote them.
 func (c *dataClassStores) liveRowsCTE() string {
@@ -19,7 +25,11 @@ func (c *dataClassStores) liveRowsCTE() string {
 		if !l.rowsCountAsSurvivingWrites {
 			return ""
 		}
-		return fmt.Sprintf("select '%s' as class, origin, count(*) as n from %[1]s group by origin", l.class) // The relation prefs has the fields of both layouts.
+		counts := fmt.Sprintf("select origin, count(*) as n from %s group by origin", l.table)
+		if l.packedTable != "" {
+			counts += " union all " + countPackedFieldsSQL
+		}
+		return fmt.Sprintf("select '%s' as class, origin, sum(n)::bigint as n from (%s) counted group by origin", l.class, counts)
 	}) + ")"
 }
 

@@ -119,7 +119,10 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 		_, err := load.RunAndRecord(ctx, dir)
 		ended <- err
 	}()
-	regiontest.Eventually(t, time.Minute, func() string {
+	regiontest.Eventually(t, 4*time.Minute, func() string { // The load first reads the ledger of each region.
+		if len(ended) > 0 {
+			t.Fatalf("the load has ended: %v", <-ended)
+		}
 		if _, err := os.Stat(filepath.Join(dir, history.HistoryFile)); err != nil {
 			return "no load: " + err.Error()
 		}
