@@ -75,7 +75,7 @@ func prepareHistoryHeader(cfg Config) (h history.Header, err error) {
 		Seed:  cfg.Workload.Seed, KeyPrefix: cfg.Workload.KeyPrefix, Config: cfg, Machine: ThisMachine(),
 		InitialLedgers: history.LedgersByRegion{},
 	}
-	regions, err := NewClients(cfg.Regions, cfg.Timeout)
+	regions, err := NewClients(cfg.Regions, max(cfg.Timeout, time.Minute)) // A ledger counts all rows.
 	if err != nil {
 		return h, err
 	}

@@ -55,7 +55,7 @@ func ReadFinalState(ctx context.Context, cfg Config) (*FinalState, error) {
 	case cfg.Concurrency < 0:
 		return nil, fmt.Errorf("concurrency: %d: want at least 1", cfg.Concurrency)
 	}
-	regions, err := gen.NewClients(cfg.Regions, requestTimeout)
+	regions, err := gen.NewClients(cfg.Regions, max(requestTimeout, cfg.ConvergenceTimeout))
 	if err != nil {
 		return nil, err
 	}

@@ -93,7 +93,7 @@ func TestPrefs_ScansCoverBothTables(t *testing.T) {
 	r = newPackingRig(t, r.dsn)
 	want := func(what, want string, got ...any) {
 		t.Helper()
-		if fmt.Sprint(got) != "["+want+" <nil>]" {
+		if fmt.Sprintln(got...) != want+" <nil>\n" {
 			t.Errorf("%s: got %v, want %s", what, got, want)
 		}
 	}

@@ -31,7 +31,7 @@ const describeSchema = `with spaces as (select oid from pg_namespace where nspna
 		select pg_get_functiondef(oid) from pg_proc where pronamespace in (table spaces)
 	) described(line)`
 
-const packingIsDone = "select version = 14 and packed_up_to is null from schema_version, layout"
+const packingIsDone = "select version = 14 and packed_up_to is null from schema_version, storage_layout"
 
 // checkSchemas compares the schema of each region with that of a database that this build has created.
 func (w *world) checkSchemas(t *testing.T) {
