@@ -35,7 +35,7 @@ func TestErasure_CoversBothLayoutsOfPrefs(t *testing.T) {
 		delete from prefs_packed; update storage_layout set packed_up_to = ''; analyze prefs_field`)
 	w.Start(t, "us")
 	w.WaitReady(t, "us")
-	waitCount(t, w, "us", "select count(*) from prefs_packed, layout where packed_up_to is null", 21)
+	waitCount(t, w, "us", "select count(*) from prefs_packed, storage_layout where packed_up_to is null", 21)
 	samples := "select count(*) from pg_stats where concat(most_common_vals, histogram_bounds) like '%" + mark + "%'"
 	if w.QueryInt(t, "us", samples) == 0 {
 		t.Fatal("the statistics have nothing to erase")

@@ -110,9 +110,12 @@ func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
 	handle := "/handle/" + handleOf(w, "eu", 1)
-	if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:1"}`); a.Status != 201 {
-		t.Fatalf("%d %s", a.Status, a.Body)
-	}
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // A leader may have to be elected first.
+		if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:1"}`); a.Status != 201 && a.Status != 200 {
+			return a.Body
+		}
+		return ""
+	})
 	w.Stop(t, "eu")
 	w.RemoveStream(t, "eu")
 	w.Restore(t, "eu")

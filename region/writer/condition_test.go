@@ -59,7 +59,7 @@ func TestConditions_ARetryIsReplayed(t *testing.T) {
 	}
 }
 
-// storePrefs inserts a record that the cache does not know. It must precede the first write to any prefs.
+// storePrefs inserts records that the cache does not know. The writer must not run, because its Bloom filter would miss them.
 func (r *rig) storePrefs(t *testing.T, keyPrefix string, records, fields int, value string) {
 	t.Helper()
 	_, err := r.sql(t).Exec(t.Context(), `insert into prefs_field (key, field, value, stamp, origin, seq, ordinal)
@@ -70,11 +70,15 @@ func (r *rig) storePrefs(t *testing.T, keyPrefix string, records, fields int, va
 }
 
 func TestConditions_OfUncachedAndWidePrefs(t *testing.T) {
-	r := newRig(t, nil)
+	r := &rig{dsn: newDatabase(t)}
+	r.store, r.tracker, r.writer = r.open(t, r.dsn, nil)
+	r.start(t, r.writer)() // This creates the schema.
 	r.storePrefs(t, "small", 40, 3, "1")
 	r.storePrefs(t, "wide", 1, 300, "1")
 	r.storePrefs(t, "heavy", 1, 10, strings.Repeat("1", 50_000))
 	r.storePrefs(t, "huge", 5, region.MaxIfMatchFields+1, "1")
+	r.store, r.tracker, r.writer = r.open(t, r.dsn, nil)
+	r.run(t, r.writer)
 	var small, huge []region.Write
 	for i := range 40 {
 		small = append(small, patchIfMatch(fmt.Sprint("small", i)))
