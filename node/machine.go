@@ -50,6 +50,7 @@ type Store interface {
 	DiskUsage(ctx context.Context) (store.DiskUsage, error)
 	Problems() []region.Problem
 	Address() string
+	WhyUnreadable() string
 	Close()
 }
 

@@ -52,7 +52,7 @@ func (n *Node) peerDialer() trust.Dial {
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, EntriesPerPartition: n.cfg.LogEntriesPerPartition,
-		MaxConnections: n.cfg.MaxConnections, CacheBytes: n.cfg.CacheBytes, Registerer: n.registry,
+		MaxConnections: n.cfg.MaxConnections, CacheBytes: n.cfg.CacheBytes, SessionIdleTimeout: store.WriterIdleTimeout, Registerer: n.registry, Logger: n.cfg.Logger,
 		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // keep partitions small, because retention can never drop a log's newest partition
 	})
 	return err
@@ -61,6 +61,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instanceID, n.clock.now)
 	n.tracker.SetMembership(n.cfg.Topology.World())
+	n.tracker.TrackDatabase(n.store.WhyUnreadable)
 	n.tracker.TrackIndexes(func() map[string]bool { return n.store.Indexes().Completeness(n.indexDefinitions()) })
 	n.election = election.New(election.Config{
 		Region: n.cfg.Region, ProcessID: n.instanceID, Logger: n.cfg.Logger,

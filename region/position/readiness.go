@@ -1,6 +1,7 @@
 package position
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -34,6 +35,13 @@ func (t *Tracker) RequirePeer() {
 	t.dataRecovery.RequirePeer = true
 }
 
+// TrackDatabase keeps the region from serving while whyUnreadable returns a reason. That function must not block.
+func (t *Tracker) TrackDatabase(whyUnreadable func() string) {
+	t.lockForUpdate()
+	defer t.mu.Unlock()
+	t.whyUnreadable = whyUnreadable
+}
+
 // Readiness evaluates whether the region may serve clients now (I13).
 func (t *Tracker) Readiness() Readiness {
 	t.lockForUpdate()
@@ -47,6 +55,9 @@ func (t *Tracker) checkReadiness(v View) Readiness {
 	stalled := t.stopServingIfStalled(v) // This may mark the region as stale, so it must run before the input is collected.
 	in := v.recoveryDataInput(recovery.CheckReadiness)
 	in.WhyMergeStalled, in.CatchUpTarget, in.DescribeBacklog = stalled, v.catchUpTarget, v.describeBacklog
+	if t.whyUnreadable != nil {
+		in.WhyWriterBlocked = cmp.Or(in.WhyWriterBlocked, t.whyUnreadable()) // Both suspend service without affecting the data.
+	}
 	t.dataRecovery = t.dataRecovery.Step(in)
 	r := &Readiness{
 		Ready: t.dataRecovery.State.Permits(recovery.MayServeClients), OwnLogState: in.OwnLogState, DataState: t.dataRecovery.State, Reason: t.dataRecovery.NotReadyReason,

@@ -27,6 +27,7 @@ type Tracker struct {
 
 	sharedState     atomic.Pointer[trackerState] // the immutable copy of the state that Views share, or nil after a change
 	cachedReadiness atomic.Pointer[Readiness]    // the last result of Readiness, or nil after a change
+	whyUnreadable   func() string                // see TrackDatabase; may be nil
 }
 
 // New returns a tracker for the region named self. instance is a globally unique ID of this process. now reads the

@@ -1,10 +1,15 @@
 package store
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/dbconn"
 )
 
 const (
@@ -12,15 +17,15 @@ const (
 	DefaultConnections = 20
 	// MinConnections is the lowest value of Config.MaxConnections.
 	MinConnections = 9
-	// reservedConnections are those of the writer, the logs and the election.
-	reservedConnections = 3
+
+	// wholeDatabaseTimeout is the deadline of work that takes longer the more data there is, such as a snapshot.
+	wholeDatabaseTimeout = 24 * time.Hour
 )
 
-// connections holds the readers' pools, and divides the shared one among its users.
+// connections divides the shared pool among its users.
 type connections struct {
-	pool     *pgxpool.Pool
-	logPool  *pgxpool.Pool // see poolForLogs
-	votePool *pgxpool.Pool
+	owner    *dbconn.Owner
+	pool     *pgxpool.Pool // the shared pool
 	poolSize int
 
 	prefetchSlots semaphore // leaves a quarter of the pool to reads
@@ -33,25 +38,50 @@ type connections struct {
 	textQuerySlots semaphore // for PreloadTexts
 }
 
-func (c *connections) open(ctx context.Context, cfg *pgxpool.Config, total int) (err error) {
-	c.poolSize = total - reservedConnections
+func (c *connections) open(ctx context.Context, cfg Config) (err error) {
+	c.poolSize = max(MinConnections, cmp.Or(cfg.MaxConnections, DefaultConnections)) - dbconn.ReservedConnections
 	c.prefetchSlots = make(semaphore, c.poolSize*3/4)
 	c.auditSlots, c.pageReadSlots = make(semaphore, max(1, c.poolSize/8)), make(semaphore, max(2, c.poolSize/4))
 	c.longCountSlot, c.textQuerySlots = make(semaphore, 1), make(semaphore, 2)
-	for pool, size := range map[**pgxpool.Pool]int{&c.pool: c.poolSize, &c.logPool: 1, &c.votePool: 1} {
-		sized := cfg.Copy()
-		sized.MaxConns, sized.MinConns = int32(size), 1
-		if *pool, err = pgxpool.NewWithConfig(ctx, sized); err != nil {
-			return fmt.Errorf("open the readers' pool: %w", err)
-		}
+	c.owner, err = dbconn.Open(ctx, dbconn.Config{
+		DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, ApplicationName: "region-" + cfg.Region, SharedPoolSize: c.poolSize, Logger: cfg.Logger,
+	})
+	if err == nil {
+		c.pool = c.owner.Shared
 	}
-	return nil
+	return err
 }
 
-func (c *connections) forEachPool(do func(*pgxpool.Pool)) {
-	do(c.pool)
-	do(c.logPool)
-	do(c.votePool)
+// Address returns user@host:port/database, without the password.
+func (c *connections) Address() string { return c.owner.Address() }
+
+// WhyUnreadable returns why readers cannot get a connection, or "" if they can. It runs no query.
+func (c *connections) WhyUnreadable() string {
+	if h := c.owner.Health(); h.IsUnreadable {
+		return describeConnectError(h.ConnectError)
+	}
+	return ""
+}
+
+func describeConnectError(err error) string {
+	return "new connections to the database fail: " + strings.Join(strings.Fields(err.Error()), " ")
+}
+
+func (c *connections) connectionProblems() (problems []region.Problem) {
+	h := c.owner.Health()
+	if h.IsReadOnly {
+		problems = append(problems, region.Problem{
+			Kind: "read-only", Detail: dbconn.ErrReadOnly.Error(),
+			Remedy: "After a switchover, let the database's address lead to the new primary. Otherwise check its disk space and default_transaction_read_only. No restart is needed.",
+		})
+	}
+	if h.ConnectError != nil {
+		problems = append(problems, region.Problem{
+			Kind: "connections", Detail: describeConnectError(h.ConnectError),
+			Remedy: "Check that the server runs, the password's file, and max_connections. No restart is needed.",
+		})
+	}
+	return problems
 }
 
 // poolForLogs returns the shared pool if it has an idle connection, and else the reserved one. Replication thus never waits for reads.
@@ -59,7 +89,7 @@ func (c *connections) poolForLogs() *pgxpool.Pool {
 	if stat := c.pool.Stat(); stat.IdleConns() > 0 {
 		return c.pool
 	}
-	return c.logPool
+	return c.owner.Logs
 }
 
 // semaphore limits concurrent work to its capacity, and serves waiters in order.

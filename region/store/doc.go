@@ -1,9 +1,10 @@
 // Package store keeps one region's state in Postgres. It contains all of a region's SQL, but no merge logic: package
 // state merges, and package writer chooses when to commit.
 //
-//	Store     the pools for readers, for concurrent use (connections.go)
-//	Session   the writer's one connection, with the region's lock
+//	Store     the readers' side, for concurrent use
+//	Session   the writer's one connection, with the region's lock (lock.go)
 //
+// Package dbconn owns their connections.
 // Both Store and Session look for recently used rows in a shared rowcache.Cache before they query Postgres.
 // While reads wait for the disk (cold.go), Store.Prefetch loads the rows of a transaction on many connections before
 // the Session needs them. Long scans pause while requests arrive (yield.go).

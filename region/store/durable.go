@@ -100,6 +100,10 @@ func (s *Store) withReadTx(ctx context.Context, use func(pgx.Tx) error) error {
 	return s.withReadTxAt(ctx, func(tx pgx.Tx, _ int64) error { return use(tx) })
 }
 
+// enableSeqScan re-enables sequential scans for a transaction that reads whole tables. While they are disabled, their
+// cost penalty makes the planner choose poor plans for such queries.
+const enableSeqScan = "set local enable_seqscan = on"
+
 // withAuditTx is like withReadTx for a query of whole tables.
 func (s *Store) withAuditTx(ctx context.Context, use func(pgx.Tx) error) error {
 	if err := s.auditSlots.acquire(ctx); err != nil {

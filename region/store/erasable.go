@@ -119,6 +119,8 @@ func (s *Store) OldestUnerasableRows(ctx context.Context) (l OldestUnerasableRow
 // AnalyzeTables runs ANALYZE to replace the sample keys and values in pg_stats, which may include erased data. Postgres
 // keeps the old samples of an empty table.
 func (s *Store) AnalyzeTables(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	tables := append(s.recordTables(), "conflicts", "idempotency", "erasure")
 	rows, _ := s.pool.Query(ctx, `select distinct c.oid::regclass::text from pg_class c join pg_stats on tablename = relname and schemaname = current_schema()
 		where (c.oid = any($1::text[]::regclass[]) or c.oid in (select relid from pg_partition_tree('entry')))

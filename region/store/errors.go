@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/dbconn"
 )
 
 var (
@@ -17,6 +18,8 @@ var (
 	ErrUnknownOutcome = errors.New("the commit's outcome is unknown")
 	// ErrOtherRegion means that the database belongs to another region.
 	ErrOtherRegion = errors.New("the database belongs to another region")
+	// ErrUnusableDSN means that the connection string can never work.
+	ErrUnusableDSN = dbconn.ErrUnusableDSN
 	// ErrEncoding means that the database cannot store all Unicode characters.
 	ErrEncoding = errors.New("the database must have the encoding UTF8")
 )
@@ -37,11 +40,21 @@ func IsStatementDenied(err error) bool {
 	return IsStatementError(err) && (strings.HasPrefix(code, "P0") || code == "42501")
 }
 
-// IsDiskFull reports whether the database's disk is full, or the hosting provider has made the database read-only to
-// prevent that. Nothing was committed, and the connection is still usable.
+// IsDiskFull reports whether the database's disk is full, or the database is read-only, which has the same effect on
+// writes. Nothing was committed, and the connection is still usable.
 func IsDiskFull(err error) bool {
 	code := asPgError(err).Code
 	return IsStatementError(err) && (code == "53100" || code == "25006")
+}
+
+// IsReadOnly reports whether a statement or a connection attempt failed because the database is read-only.
+func IsReadOnly(err error) bool {
+	return asPgError(err).Code == "25006" || errors.Is(err, dbconn.ErrReadOnly)
+}
+
+// IsUnsuitable reports whether the region can never use the database that its connection string names.
+func IsUnsuitable(err error) bool {
+	return errors.Is(err, ErrOtherRegion) || errors.Is(err, ErrUnusableDSN) || errors.Is(err, ErrEncoding)
 }
 
 // IsLockTimeout reports whether a statement timed out waiting for a lock. Nothing was committed, and the connection is

@@ -109,6 +109,7 @@ func (w *Session) queueIndexWrites(b *bulk.Batch, rows *state.Rows) index.Catalo
 		return nil
 	case change.ID == 0:
 		b.Queue(fmt.Sprintf(createIndexTable, indexTable(newID)))
+		b.Queue(setOwnersSQL(indexTable(newID)))
 	case change.Drop:
 		b.Queue("drop table if exists " + indexTable(change.ID))
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/dbconn"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -81,6 +82,8 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *bulk.Batch) error {
 	if batch.Len() == 0 {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, dbconn.DefaultQueryTimeout) // A bulk.Batch bypasses the deadlines of dbconn.
+	defer cancel()
 	return classifyCommitError(batch.Send(ctx, j.tx.Conn(), bulk.OnConflict))
 }
 

@@ -77,7 +77,7 @@ func (w *Session) EnablePacking(ctx context.Context) error {
 // switchLayout runs lockSQL, pack.sql and recordSQL in one transaction, unless users' objects depend on prefs.
 func (w *Session) switchLayout(ctx context.Context, lockSQL, recordSQL string) (dependents string, err error) {
 	err = pgx.BeginFunc(ctx, w.conn, func(tx pgx.Tx) error {
-		for _, sql := range []string{lockSQL, switchLayoutSQL + recordSQL} { // The first check avoids a needless lock.
+		for _, sql := range []string{lockSQL, switchLayoutSQL + setOwnersSQL("prefs") + ";" + recordSQL} { // The first check avoids a needless lock.
 			if err := tx.QueryRow(ctx, selectPrefsDependents).Scan(&dependents); err != nil || dependents != "" {
 				return err
 			}

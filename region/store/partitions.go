@@ -114,7 +114,7 @@ func (w *Session) addPartition(ctx context.Context, tx pgx.Tx, log crdt.Origin, 
 			create table %[1]s (like entry including all) partition by range (seq);
 			alter table entry attach partition %[1]s for values in ('%[2]s');`, table, log) + sql
 	}
-	if _, err := tx.Exec(ctx, sql, pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := tx.Exec(ctx, sql+";"+setOwnersSQL(fmt.Sprintf("%s(_%d)?", table, first)), pgx.QueryExecModeSimpleProtocol); err != nil {
 		return fmt.Errorf("add partition %s_%d: %w", table, first, err)
 	}
 	return nil

@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -41,8 +40,13 @@ func (s *Store) checkOwningRegion(owner string) error {
 // storesUnicode reports whether a server encoding accepts all of UTF-8. SQL_ASCII stores the bytes unchanged.
 func storesUnicode(encoding string) bool { return encoding == "UTF8" || encoding == "SQL_ASCII" }
 
-// Problems reports an unsuitable database encoding, as found when the writer last connected. It runs no query.
+// Problems returns the conditions of the database that need an operator. It runs no query.
 func (s *Store) Problems() []region.Problem {
+	return append(s.connectionProblems(), s.encodingProblems()...)
+}
+
+// encodingProblems reports an unsuitable database encoding, as found when the writer last connected.
+func (s *Store) encodingProblems() []region.Problem {
 	encoding := s.databaseEncoding.Load()
 	if encoding == nil || storesUnicode(*encoding) {
 		return nil
@@ -73,7 +77,31 @@ end $$`
 // ensureReplicaIdentities gives each table a Postgres replica identity. Without one, updates and deletions fail once an
 // operator publishes the table for logical replication.
 func (w *Session) ensureReplicaIdentities(ctx context.Context) error {
-	names, _ := schemaParagraphs()
-	_, err := w.conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, strings.Join(append(names, generatedTablesPattern), "|")))
+	_, err := w.conn.Exec(ctx, fmt.Sprintf(setReplicaIdentitiesSQL, allRelationsPattern()))
 	return wrapUnavailable("set replica identities", err)
+}
+
+// setOwnersSQL returns a statement that gives the relations whose names match pattern to the owner of the table entry,
+// if the current role is a member of that owner. Two roles that take turns can then use each other's tables.
+func setOwnersSQL(pattern string) string {
+	return `do $$ declare t record; timeout text := current_setting('lock_timeout'); begin
+set local lock_timeout = '100ms';
+for t in select c.oid::regclass as name, e.relowner::regrole as owner from pg_class e join pg_class c using (relnamespace)
+	where e.oid = 'entry'::regclass and pg_get_userbyid(e.relowner) <> current_user and pg_has_role(e.relowner, 'usage')
+		and pg_get_userbyid(c.relowner) = current_user and c.relkind in ('r', 'p', 'v') and c.relname ~ '^(` + pattern + `)$'
+loop
+	begin
+		execute 'alter table ' || t.name || ' owner to ' || t.owner;
+	exception when insufficient_privilege or lock_not_available then
+		raise warning 'Pangea cannot give % to the role %: %', t.name, t.owner, sqlerrm;
+	end;
+end loop;
+perform set_config('lock_timeout', timeout, true);
+end $$`
+}
+
+// setOwners applies setOwnersSQL to all of the region's relations.
+func (w *Session) setOwners(ctx context.Context) error {
+	_, err := w.conn.Exec(ctx, setOwnersSQL(allRelationsPattern()))
+	return wrapUnavailable("set the tables' owner", err)
 }

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"fmt"
 	"regexp"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -36,7 +37,13 @@ const raiseSchemaVersion = `with features as (update storage_layout set feature_
 	update schema_version set version = $1 where version < $1`
 
 // generatedTablesPattern matches the names of the tables that schema.sql does not list.
-const generatedTablesPattern = "entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|index_entries_[0-9]+"
+const generatedTablesPattern = "entry_[a-z0-9]+(_e[0-9]+)?(_[0-9]+)?|index_entries_[0-9]+"
+
+// allRelationsPattern returns a regular expression for the names of the region's tables and views.
+func allRelationsPattern() string {
+	names, _ := schemaParagraphs()
+	return strings.Join(append(names, generatedTablesPattern), "|")
+}
 
 // schemaVersionFor returns the version for data of the log format v, which must be format.Deletion or later.
 func schemaVersionFor(v format.Version) int32 { return int32(v) + initialSchemaVersion }
@@ -85,6 +92,9 @@ func (w *Session) createSchema(ctx context.Context) error {
 	}
 	if err == nil {
 		err = w.conn.PgConn().Exec(ctx, script).Close()
+	}
+	if code := asPgError(err).Code; code == "42501" || code == "3F000" { // A schema without the privilege USAGE counts as missing.
+		err = fmt.Errorf("%w; the role must own the region's tables, and needs: GRANT USAGE, CREATE ON SCHEMA public TO %s", err, pgx.Identifier{w.conn.Config().User}.Sanitize())
 	}
 	return wrapUnavailable("create the region's tables", err)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
@@ -17,9 +16,6 @@ import (
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 )
-
-// advisoryLockKey is the key of the writer's advisory lock. One key suffices, because a database holds one region.
-const advisoryLockKey = 0x70616e676561 // "pangea"
 
 // lockTimeout is the Postgres lock_timeout of the writer's connection.
 const lockTimeout = "2s"
@@ -74,13 +70,16 @@ type Session struct {
 // It waits up to timeout for the lock, which a dead process holds until its last transaction ends. It then returns
 // region.ErrFenced if another process holds the lock, or region.ErrUnavailable if this Store's previous session does.
 func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration) (*Session, error) {
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	w := &Session{store: s, id: uuid.New()}
-	var err error
-	if w.conn, err = s.connect(ctx, w.onNotice); errors.Is(err, ErrUnusableDSN) {
+	conn, err := s.owner.ConnectWriter(ctx, w.onNotice)
+	if errors.Is(err, ErrUnusableDSN) {
 		return nil, err
 	} else if err != nil {
 		return nil, wrapUnavailable("connect the writer", err)
 	}
+	w.conn = conn.Conn
 	if err := w.open(ctx, timeout); err != nil {
 		w.Close()
 		return nil, err
@@ -88,7 +87,7 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 	// Discard cached rows, because another process may have written. Discard pooled connections, because after a
 	// failover they may still lead to the old server (I7).
 	s.cache.Clear()
-	s.forEachPool((*pgxpool.Pool).Reset)
+	s.owner.ReplacePooled(conn)
 	s.partitionGeneration.Add(1)
 	return w, nil
 }
@@ -96,11 +95,7 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 // ConfirmDurable waits until all earlier commits are durable, including any that have not reached the standby (I1). It
 // commits an empty transaction, because commits become durable in order. It returns the same errors as Commit.
 func (w *Session) ConfirmDurable(ctx context.Context) error {
-	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}}); err != nil {
-		return err
-	}
-	_, err := w.conn.Exec(ctx, "reset default_transaction_read_only")
-	return wrapUnavailable("reset default_transaction_read_only", err)
+	return w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 }
 
 func (w *Session) open(ctx context.Context, timeout time.Duration) error {
@@ -110,19 +105,17 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	if err := w.checkDatabase(ctx); err != nil {
 		return err
 	}
-	if err := w.acquireAdvisoryLock(ctx, timeout); err != nil {
+	if err := w.setIdleTimeout(ctx, w.store.cfg.SessionIdleTimeout); err != nil {
 		return err
 	}
-	// Read-only mode is switched off until ConfirmDurable, so that a session can open even if the hosting provider has
-	// made the database read-only.
-	if _, err := w.conn.Exec(ctx, "set lock_timeout = '"+lockTimeout+"'; set default_transaction_read_only = off"); err != nil {
-		return wrapUnavailable("set lock_timeout", err)
+	if err := w.acquireLock(ctx, timeout); err != nil {
+		return err
 	}
-	if err := enforceSettings(ctx, w.conn); err != nil {
-		return wrapUnavailable("set synchronous_commit", err)
+	if err := w.setLockTimeout(ctx, lockTimeout); err != nil {
+		return err
 	}
 	for _, step := range []func(context.Context) error{
-		w.checkSchemaVersion, w.createSchema, w.ensureReplicaIdentities, w.loadSchemaVersion,
+		w.checkSchemaVersion, w.createSchema, w.setOwners, w.ensureReplicaIdentities, w.loadSchemaVersion,
 		w.loadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles,
 		w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadIndexes, w.checkPageCounters,
 	} {
@@ -133,41 +126,10 @@ func (w *Session) open(ctx context.Context, timeout time.Duration) error {
 	return nil
 }
 
-func (w *Session) acquireAdvisoryLock(ctx context.Context, timeout time.Duration) error {
-	var backend uint32
-	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(advisoryLockKey)).Scan(&backend)
-	if lockTimedOut(err) {
-		return w.lockHeldError(ctx, timeout)
-	}
-	if err != nil {
-		return wrapUnavailable("take the region's lock", err)
-	}
-	w.store.writerPID.Store(backend)
-	return nil
-}
-
 // setLockTimeout sets lock_timeout for the session's following statements.
 func (w *Session) setLockTimeout(ctx context.Context, timeout string) error {
 	_, err := w.conn.Exec(ctx, "set lock_timeout = '"+timeout+"'")
 	return wrapUnavailable("set lock_timeout", err)
-}
-
-// lockHeldError returns an error that names the holder of the region's lock. The error is temporary if the holder is
-// this Store's previous session.
-func (w *Session) lockHeldError(ctx context.Context, timeout time.Duration) error {
-	var pid uint32
-	var who string
-	err := w.conn.QueryRow(ctx, `select l.pid, a.application_name from pg_locks l join pg_stat_activity a using (pid)
-		where l.locktype = 'advisory' and l.granted and l.classid::bigint << 32 | l.objid::bigint = $1
-			and l.database = (select oid from pg_database where datname = current_database())`, int64(advisoryLockKey)).Scan(&pid, &who)
-	if err != nil { // The lock may have been released meanwhile.
-		return wrapUnavailable("find who holds the region's lock", err)
-	}
-	if pid == w.store.writerPID.Load() {
-		return fmt.Errorf("%w: database process %d of the last session holds the lock until it has ended", region.ErrUnavailable, pid)
-	}
-	return fmt.Errorf("%w: %s (database process %d) holds the lock for more than %s; stop it first",
-		region.ErrFenced, who, pid, timeout)
 }
 
 // EnableReads lets readers use the cache and see this session's commits in the database.

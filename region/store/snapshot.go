@@ -29,7 +29,7 @@ type Snapshot struct {
 // Snapshot calls use with a snapshot. Rows are streamed on demand, so memory does not grow with the state. Breaking out
 // of one of the snapshot's iterators invalidates the snapshot.
 func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
-	ctx, stop := context.WithCancel(ctx)
+	ctx, stop := context.WithTimeout(ctx, wholeDatabaseTimeout)
 	defer stop()
 	return s.withReadTx(ctx, func(tx pgx.Tx) error {
 		snap := &Snapshot{classes: &s.classes, ctx: ctx, stop: stop, tx: tx}

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"context"
 	"hash/maphash"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/region/index"
@@ -42,14 +41,18 @@ type Config struct {
 	// CacheBytes is the size of the row cache. Defaults to rowcache.DefaultBytes.
 	CacheBytes int
 
-	// Registerer may be nil.
+	// SessionIdleTimeout is how long a Session may be idle before the server ends it, which releases the region's lock.
+	// Zero means no limit.
+	SessionIdleTimeout time.Duration
+
+	// Registerer and Logger may be nil.
 	Registerer prometheus.Registerer
+	Logger     *slog.Logger
 }
 
 // Store is the connection pool and row cache of one region's database. It is safe for concurrent use.
 type Store struct {
-	cfg        Config
-	connConfig *pgx.ConnConfig // connection settings as parsed by Open
+	cfg Config
 	connections
 	lifetime    context.Context // ends with Close, and with it the prefetches and scans of keys
 	endLifetime context.CancelFunc
@@ -84,15 +87,8 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.EntriesPerPartition = cmp.Or(cfg.EntriesPerPartition, 1<<16)
 	cfg.MaxPartitionBytes = cmp.Or(cfg.MaxPartitionBytes, 512<<20)
 	cfg.MinRowsToCacheSetSize = cmp.Or(cfg.MinRowsToCacheSetSize, rowcache.MaxRowsPerKey)
-	pool, err := cfg.poolConfig()
-	if err != nil {
-		return nil, err
-	}
-	pool.HealthCheckPeriod = 5 * time.Second
-	pool.BeforeConnect = cfg.reloadConnConfig
-	pool.AfterConnect = enforceSettings
-	s := &Store{cfg: cfg, connConfig: pool.ConnConfig}
-	if err := s.connections.open(ctx, pool, max(MinConnections, cmp.Or(cfg.MaxConnections, DefaultConnections))); err != nil {
+	s := &Store{cfg: cfg}
+	if err := s.connections.open(ctx, cfg); err != nil {
 		return nil, err
 	}
 	s.lifetime, s.endLifetime = context.WithCancel(context.Background())
@@ -106,8 +102,19 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// Close closes the readers' connections. It does not close any Session.
+// Close closes all connections, also that of a Session.
 func (s *Store) Close() {
 	s.endLifetime()
-	s.forEachPool((*pgxpool.Pool).Close)
+	s.owner.Close()
+}
+
+// IsInitialized reports whether a region has already created its tables in the database. It changes nothing.
+func IsInitialized(ctx context.Context, cfg Config) (initialized bool, err error) {
+	var c connections
+	if err := c.open(ctx, cfg); err != nil {
+		return false, err
+	}
+	defer c.owner.Close()
+	err = c.pool.QueryRow(ctx, "select to_regclass('log_head') is not null").Scan(&initialized)
+	return initialized, wrapUnavailable("look for the region's tables", err)
 }

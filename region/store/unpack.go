@@ -21,6 +21,8 @@ func (w *Session) Unpack(ctx context.Context, progress func(done, total int)) (w
 	if !w.store.packing.enabled.Load() {
 		return false, nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	w.store.cache.Clear()
 	var dependents string
 	if err = w.conn.QueryRow(ctx, selectPrefsDependents).Scan(&dependents); err == nil && dependents == "" {

@@ -13,7 +13,7 @@ import (
 // LoadVote returns the region's stored Paxos state, and the revision number to pass to SaveVote. The revision is 0 if
 // nothing is stored.
 func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, err error) {
-	err = s.votePool.QueryRow(ctx, "select cycle, vote from vote").Scan(&revision, &v)
+	err = s.owner.Votes.QueryRow(ctx, "select cycle, vote from vote").Scan(&revision, &v)
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = nil
 	}
@@ -23,7 +23,7 @@ func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, er
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.
 func (s *Store) SaveVote(ctx context.Context, v region.Vote, revision int64) error {
-	return wrapUnavailable("save the vote", pgx.BeginFunc(ctx, s.votePool, func(tx pgx.Tx) error {
+	return wrapUnavailable("save the vote", pgx.BeginFunc(ctx, s.owner.Votes, func(tx pgx.Tx) error {
 		sql := "update vote set cycle = cycle + 1, vote = $2 where cycle = $1"
 		if revision == 0 {
 			sql = "insert into vote (cycle, vote) values ($1::bigint + 1, $2) on conflict do nothing"

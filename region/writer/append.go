@@ -46,7 +46,7 @@ func (w *Writer) appendWrites(ctx context.Context, g *commitGroup) error {
 func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
-		g.fail(errDiskFull)
+		g.fail(w.disk.refusal)
 		return nil
 	}
 	if !w.mayAppend() { // On a retry, entries merged since the first attempt may have revealed a rollback.
@@ -91,7 +91,7 @@ func (w *Writer) handleGroupError(ctx context.Context, g *commitGroup, c *store.
 	case store.IsDiskFull(err):
 		w.noteDiskFull(err)
 		w.publishState() // Announce the full disk, which makes the region ineligible as a leader.
-		g.fail(errDiskFull)
+		g.fail(w.disk.refusal)
 	case store.IsDataError(err) && len(g.writes) > 1:
 		return w.retryWritesOneByOne(ctx, g)
 	case store.IsDataError(err):

@@ -11,9 +11,8 @@ import (
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
-// Some hosted servers become read-only before their disk is full. That is no lost database: reads go on, and
-// writes as soon as there is room.
-func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
+// Reads continue for as long as the writer keeps its connection, and writes resume when the server accepts them.
+func TestWriter_WritesNothingToAReadOnlyDatabase(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	cluster, err := postgres.StartTemporary(t.Context(), "")
@@ -47,20 +46,31 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		return ""
 	})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if _, err := r.writer.Do(t.Context(), incr("a")); err == nil || !strings.Contains(err.Error(), "disk is full") {
+		if _, err := r.writer.Do(t.Context(), incr("a")); err == nil || !strings.Contains(err.Error(), "is read-only") {
 			return "a write ended with " + errorText(err)
 		}
 		return ""
 	})
-	r.wire.CutConnections()
-	for _, key := range []string{"b", "c", "d"} {
-		time.Sleep(2 * time.Second) // after 5 s without a session the region would not be ready
-		if n, err := r.store.Counter(t.Context(), key); err != nil {
-			t.Errorf("a read ended with %s, %v", n, err)
+	commits := number(t, conn, "select cycle from log_head")
+	regiontest.Consistently(t, 6*time.Second, func() string { // After 5 s without a session, the region would not be ready.
+		if _, err := r.store.Counter(t.Context(), time.Now().String()); err != nil {
+			return err.Error()
 		}
+		_, why := r.tracker.Ready()
+		return why
+	})
+	if problems := r.store.Problems(); len(problems) != 1 || problems[0].Kind != "read-only" {
+		t.Errorf("got the problems %v", problems)
 	}
-	if ready, why := r.tracker.Ready(); !ready {
-		t.Errorf("the region is not ready: %s", why)
+	r.wire.CutConnections()
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if _, why := r.tracker.Ready(); !strings.Contains(why, "is read-only") {
+			return "the reason for not being ready is: " + why
+		}
+		return ""
+	})
+	if n := number(t, conn, "select cycle from log_head") - commits; n != 0 {
+		t.Errorf("the writer has committed %d times on the read-only server", n)
 	}
 	readOnly("off")
 	regiontest.Eventually(t, regiontest.Timeout, func() string {

@@ -55,7 +55,7 @@ func (w *Writer) runTask(ctx context.Context, r *request) (broken error) {
 // database. A failed SQL statement does not require that, so that clients can write while maintenance is stalled.
 func (w *Writer) runMaintenance(ctx context.Context, do func(context.Context) error) (failure, broken error) {
 	if !w.disk.fullSince.IsZero() {
-		return errDiskFull, nil
+		return w.disk.refusal, nil
 	}
 	switch failure = withTxTimeout(ctx, do); {
 	case store.IsDiskFull(failure):

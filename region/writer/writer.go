@@ -104,8 +104,8 @@ func (w *Writer) Commits() <-chan region.EncodedEntry { return w.committedEntrie
 // the database is unsuitable, if another process has taken it (region.ErrFenced), or if an invariant is broken
 // (recovery.ErrInvariant).
 func (w *Writer) Run(ctx context.Context) error {
-	const minPause, maxPause = 50 * time.Millisecond, time.Second
-	pause := minPause
+	const minPause, maxPause = 50 * time.Millisecond, 500 * time.Millisecond
+	pause, lastMessage := minPause, ""
 	for down := false; ; down = true {
 		w.session = nil
 		err := w.runSession(ctx, down)
@@ -115,23 +115,28 @@ func (w *Writer) Run(ctx context.Context) error {
 			}
 			return nil
 		}
-		if errors.Is(err, region.ErrFenced) || errors.Is(err, recovery.ErrInvariant) ||
-			errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrUnusableDSN) || errors.Is(err, store.ErrEncoding) {
+		if errors.Is(err, region.ErrFenced) || errors.Is(err, recovery.ErrInvariant) || store.IsUnsuitable(err) {
 			return err
 		}
 		w.tracker.SetWriterError(err)
-		if !down || w.session != nil {
-			what := "the database is not available; writes are refused until it is back"
-			if store.IsStatementError(err) {
-				what = "the database refused a statement; the writer reconnects"
-			}
-			w.cfg.Logger.Warn(what, "err", err)
-			pause = minPause
+		if message := describeSessionError(err); message != lastMessage || w.session != nil {
+			w.cfg.Logger.Warn(message, "err", err)
+			pause, lastMessage = minPause, message
 		}
 		w.refuseDeliveries()
 		poll.Sleep(ctx, pause)
 		pause = min(2*pause, maxPause)
 	}
+}
+
+func describeSessionError(err error) string {
+	switch {
+	case store.IsReadOnly(err):
+		return readOnlyMessage
+	case store.IsStatementError(err):
+		return "the database refused a statement; the writer reconnects"
+	}
+	return "the database is not available; writes are refused until it is back"
 }
 
 // runSession opens a database session, and processes writes until the session fails or ctx is cancelled.
@@ -149,6 +154,7 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 		return err
 	}
 	w.scheduler.RecordEmptyCommit(time.Since(begun))
+	w.noteWriteSucceeded()
 	defer w.noteRecoveryEvent(recovery.SessionClosed, session)
 	if account := session.EscrowAccount(); account.BalanceVerified && !w.hadSession { // After a normal restart the account may hold stock, which must not be mistaken for a rollback.
 		w.escrowAccountInUse = account.Name

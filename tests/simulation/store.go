@@ -188,7 +188,9 @@ func (d *simStore) DiskUsage(context.Context) (store.DiskUsage, error) {
 	return store.DiskUsage{WALBytes: -1}, nil
 }
 func (d *simStore) Address() string { return d.name }
-func (d *simStore) Close()          {}
+
+func (d *simStore) WhyUnreadable() string { return "" }
+func (d *simStore) Close()                {}
 
 // Problems implements node.Store.
 func (d *simStore) Problems() []region.Problem { return nil }

@@ -39,6 +39,7 @@ func New() *cli.Command {
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
 			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs"},
 			&cli.BoolFlag{Name: "require-peer", Usage: "with an empty database, serve nothing before catching up with another region, if the world has one"},
+			&cli.BoolFlag{Name: "wait-for-lock", Usage: "if another process runs the region, wait with no port open, and take over when it ends"},
 			program.ShutdownDelayFlag(),
 			program.PprofFlag(),
 			&cli.BoolFlag{Name: "check", Usage: "ask the running region whether it serves, and exit"},
@@ -61,7 +62,12 @@ func checkReady(ctx context.Context, c *cli.Command) error {
 }
 
 func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.ReloadFeed) error {
-	topo, self, err := program.LoadRegion(c)
+	releaseLock, err := waitForLock(ctx, c, log, reloads)
+	if err != nil {
+		return err
+	}
+	defer releaseLock()
+	topo, self, err := program.LoadRegion(c) // The file may have changed during the wait.
 	if err != nil {
 		return err
 	}
@@ -97,6 +103,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	}
 	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.DatabaseAddress())
 	program.NotifySystemd(log)
+	releaseLock()
 	return runNode(ctx, n)
 }
 

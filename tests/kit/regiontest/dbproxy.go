@@ -20,7 +20,8 @@ type DBProxy struct {
 	network, address string // the address of the database server, as net.Dial takes it
 	// These are the numbers of bytes that the proxy will still forward in each direction. Negative means unlimited.
 	bytesLeftToServer, bytesLeftToClient int
-	conns                                map[net.Conn]bool
+	conns                                map[net.Conn]bool // whether each client's connection still forwards
+	closed                               chan struct{}
 	numAccepted                          int
 }
 
@@ -31,7 +32,7 @@ func NewDBProxy(t testing.TB, dsn string) *DBProxy {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &DBProxy{bytesLeftToServer: -1, bytesLeftToClient: -1, conns: map[net.Conn]bool{}}
+	w := &DBProxy{bytesLeftToServer: -1, bytesLeftToClient: -1, conns: map[net.Conn]bool{}, closed: make(chan struct{})}
 	w.Redirect(pgconn.NetworkAddress(direct.Host, direct.Port))
 	if w.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		t.Fatal(err)
@@ -50,6 +51,7 @@ func NewDBProxy(t testing.TB, dsn string) *DBProxy {
 	})
 	t.Cleanup(func() {
 		_ = w.listener.Close()
+		close(w.closed)
 		w.CutConnections()
 		carrying.Wait()
 	})
@@ -91,6 +93,10 @@ func (w *DBProxy) copyWithinBudget(to, from net.Conn, budget *int) {
 	buf := make([]byte, 32<<10)
 	for {
 		n, err := from.Read(buf)
+		if w.isSilenced(to) || w.isSilenced(from) {
+			<-w.closed
+			return
+		}
 		if n = w.spendByteBudget(budget, n); n > 0 {
 			if _, err := to.Write(buf[:n]); err != nil {
 				return
@@ -145,6 +151,23 @@ func (w *DBProxy) SimulateClientCrash(t testing.TB) {
 		return ""
 	})
 	w.LimitBytes(-1, -1)
+}
+
+// SilenceConnections keeps the current connections open, but forwards nothing on them any more, not even their end. That
+// is how a lost machine looks from the other side of a proxy. New connections work.
+func (w *DBProxy) SilenceConnections() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for c := range w.conns {
+		w.conns[c] = false
+	}
+}
+
+func (w *DBProxy) isSilenced(c net.Conn) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	forwards, isClient := w.conns[c]
+	return isClient && !forwards
 }
 
 // CutConnections closes every client's connection.

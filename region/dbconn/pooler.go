@@ -1,4 +1,4 @@
-package store
+package dbconn
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 var (
@@ -20,8 +21,9 @@ var (
 
 // classifyConnectError returns ErrUnusableDSN if the server rejected a connection setting, and err otherwise.
 func classifyConnectError(err error) error {
-	e := asPgError(err)
+	e, isFromServer := errors.AsType[*pgconn.PgError](err)
 	switch {
+	case !isFromServer:
 	case strings.HasPrefix(e.Message, "unsupported startup parameter"): // Match the text, because PgBouncer uses one code for all errors.
 		return fmt.Errorf("%w: %s", errPoolerUnsupported, e.Message)
 	case e.File == "guc.c", e.Code == "42704", e.Code == "42601", e.Code == "22023":
@@ -32,7 +34,7 @@ func classifyConnectError(err error) error {
 
 // checkNoConnectionPooler returns an error if a pooler may send the statements of conn to different Postgres backends. The region's
 // advisory lock belongs to a single backend.
-func (s *Store) checkNoConnectionPooler(ctx context.Context, conn *pgx.Conn) error {
+func (o *Owner) checkNoConnectionPooler(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	first, err := queryBackendPID(ctx, conn)
@@ -42,7 +44,7 @@ func (s *Store) checkNoConnectionPooler(ctx context.Context, conn *pgx.Conn) err
 	// Occupy the idle Postgres backend from a second connection, so that a pooler must move conn to another backend.
 	// Try three times, because concurrent reads may interfere.
 	for range 3 {
-		tx, err := s.pool.Begin(ctx)
+		tx, err := o.Shared.Begin(ctx)
 		if err != nil {
 			return err
 		}

@@ -1,4 +1,4 @@
-package store
+package dbconn
 
 import (
 	"context"
@@ -25,9 +25,14 @@ func connSettings() map[string]string {
 	}
 }
 
-// enableSeqScan re-enables sequential scans for a transaction that reads whole tables. While they are disabled, their
-// cost penalty makes the planner choose poor plans for such queries.
-const enableSeqScan = "set local enable_seqscan = on"
+// serverKeepalives returns the settings with which the server ends the session of a directly connected writer within
+// 11 s of the loss of its machine, even in the middle of a transaction.
+func serverKeepalives() map[string]string {
+	return map[string]string{
+		"tcp_keepalives_idle": "5", "tcp_keepalives_interval": "2", "tcp_keepalives_count": "3",
+		"tcp_user_timeout": "11000", // milliseconds that sent data may remain unacknowledged
+	}
+}
 
 // enforceSettings applies, after connecting, the settings that startup parameters cannot guarantee:
 //
