@@ -46,7 +46,6 @@ type Transaction struct {
 	Kind         Kind
 	Start, End   time.Time
 	Rows         int
-	MergedRows   int  // the part of Rows that belongs to a small merge
 	Committed    bool // false if it failed or changed nothing, so that its time says nothing about a commit
 	WithMerge    bool // true if a small merge has joined these requests
 	WithRequests bool // true if requests have joined this slice of batches
@@ -114,13 +113,13 @@ func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {
 
 // groupCompleteAt returns until when the writer waits for further requests. A client that has received a response often
 // sends its next write at once, and a commit that waits for it saves a transaction. A single client never waits. The
-// wait may be as long as the processor time of the last commit's writes, so that commits grow under load.
+// wait may be as long as the last commit's processor time, so that commits become fewer and larger under load.
 func (s *Scheduler) groupCompleteAt(q Queues) time.Time {
 	last := s.last[Requests]
 	if q.Length[Requests] >= last.ExpectedRequests {
 		return time.Time{}
 	}
-	return last.Start.Add(max(groupWindow, last.took()+min(last.took(), time.Duration(last.Rows-last.MergedRows)*maxCPUPerRow)))
+	return last.Start.Add(max(groupWindow, last.took()+min(last.took(), time.Duration(last.Rows)*maxCPUPerRow)))
 }
 
 // Record adds a transaction that has ended, and returns its time beyond the fixed cost of a commit.

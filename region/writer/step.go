@@ -75,8 +75,7 @@ func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now tim
 		g := &commitGroup{kind: kind, maxRows: maxRows}
 		g.withRequests = kind == schedule.Batches && w.scheduler.RequestsJoinBatches(w.queues.lengths()[schedule.Requests])
 		t.WithRequests, err = g.withRequests, w.appendWrites(ctx, g)
-		t.MergedRows = rowsOfEntries(g.piggybackedMerge.toApply...)
-		t.Rows, t.WithMerge, t.ExpectedRequests = g.rows+t.MergedRows, !g.piggybackedMerge.empty(), g.expectedRequests
+		t.Rows, t.WithMerge, t.ExpectedRequests = g.rows+rowsOfEntries(g.piggybackedMerge.toApply...), !g.piggybackedMerge.empty(), g.expectedRequests
 	}
 	t.Committed = w.session.Head().CommitCount > commits
 	w.recordTransaction(t)
