@@ -15,7 +15,7 @@ const (
 	monitorInterval = time.Second
 	// responseTimeout is how long the server may take for a query that needs neither its disk nor a lock. TCP timeouts do
 	// not suffice, because a proxy acknowledges packets for a server that is gone.
-	responseTimeout = 8 * time.Second
+	responseTimeout = 7 * time.Second
 	// searchInterval is the time between two attempts to find a better server.
 	searchInterval = 2 * time.Second
 	// refusalPeriod is how long new connections must keep failing before Health reports it.

@@ -114,6 +114,8 @@ func TestOwner_ClosesAllConnectionsToASilentServer(t *testing.T) {
 		t.Errorf("the connections were not closed in time: %v", ctx.Err())
 	}
 	vote.Release()
+	ctx, cancel = context.WithTimeout(t.Context(), 10*time.Second) // pgx would keep the pool's slot for 15 s.
+	defer cancel()
 	must(t, o.Votes.Ping(ctx))
 }
 

@@ -36,6 +36,7 @@ func (w *Session) BeginSnapshotInstall(ctx context.Context) (*SnapshotInstallTx,
 	w.prefs = prefsTx{}
 	j := &SnapshotInstallTx{session: w, tx: tx}
 	batch := &bulk.Batch{}
+	batch.Queue("set local idle_in_transaction_session_timeout = '3min'") // The transaction waits for the donor.
 	w.queueLogHeadUpdate(batch, w.head)
 	if err := j.send(ctx, batch); err != nil {
 		j.Rollback(ctx)
@@ -82,8 +83,11 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *bulk.Batch) error {
 	if batch.Len() == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, dbconn.DefaultQueryTimeout) // A bulk.Batch bypasses the deadlines of dbconn.
-	defer cancel()
+	if _, ok := ctx.Deadline(); !ok { // A bulk.Batch bypasses the deadlines of dbconn.
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, dbconn.DefaultQueryTimeout)
+		defer cancel()
+	}
 	return classifyCommitError(batch.Send(ctx, j.tx.Conn(), bulk.OnConflict))
 }
 
@@ -92,6 +96,8 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *bulk.Batch) error {
 // It also corrects the audit counts of this region's writes (I9). Each row that the snapshot removed counts as a
 // superseded write, and each row that it added counts as a committed write.
 func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, maxPurgedStamp crdt.Stamp) error {
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	w := j.session
 	batch := &bulk.Batch{}
 	queueDeleteEntriesBeforeGaps(batch, w.positions, logs)

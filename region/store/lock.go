@@ -23,7 +23,8 @@ const (
 	// which answers keepalives itself, nothing else ends the session of a lost machine.
 	WriterIdleTimeout = 6 * time.Second
 	// reconnectGracePeriod is how long a waiting process leaves a free lock to a holder that has lost its connection.
-	reconnectGracePeriod = 2 * time.Second
+	// With WriterIdleTimeout, it exceeds the time that the holder needs to notice a silent connection.
+	reconnectGracePeriod = 4 * time.Second
 	// failoverGracePeriod replaces reconnectGracePeriod if the waiting process has lost its connection too. The holder
 	// may notice a failover later, or get the new address later.
 	failoverGracePeriod = 15 * time.Second
@@ -49,10 +50,6 @@ type lockHolder struct {
 
 func (h lockHolder) String() string { return fmt.Sprintf("%s (database process %d)", h.name, h.pid) }
 
-func (h lockHolder) fencedError(waited time.Duration) error {
-	return fmt.Errorf("%w: %s holds the lock for more than %s; stop it first, or wait for it with --wait-for-lock", region.ErrFenced, h, waited)
-}
-
 func (w *Session) findLockHolder(ctx context.Context) (h lockHolder, err error) {
 	err = w.conn.QueryRow(ctx, selectLockHolder, int64(advisoryLockKey), WriterIdleTimeout).Scan(&h.pid, &h.name, nil)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -62,39 +59,30 @@ func (w *Session) findLockHolder(ctx context.Context) (h lockHolder, err error) 
 }
 
 func (w *Session) setIdleTimeout(ctx context.Context, timeout time.Duration) error {
-	_, err := w.conn.Exec(ctx, fmt.Sprint("set idle_session_timeout = ", timeout.Milliseconds()))
+	_, err := w.conn.Exec(ctx, fmt.Sprintf("set idle_session_timeout = %d; set idle_in_transaction_session_timeout = %[1]d", timeout.Milliseconds()))
 	return wrapUnavailable("set idle_session_timeout", err)
 }
 
-// acquireLock takes the region's lock. Only a process that has held it before joins Postgres's queue for it, so that a
-// second process cannot take it from one that merely reconnects.
+// acquireLock takes the region's lock. It joins Postgres's queue only behind this Store's previous session, so that no
+// process takes the lock from another that merely reconnects.
 func (w *Session) acquireLock(ctx context.Context, timeout time.Duration) error {
-	if w.store.writerPID.Load() != 0 {
-		return w.reacquireLock(ctx, timeout)
+	switch h, err := w.findLockHolder(ctx); {
+	case err != nil:
+		return err
+	case h.pid != 0 && h.pid == w.store.writerPID.Load():
+		err := w.lockWith(ctx, "select pg_backend_pid() from pg_advisory_lock($1)")
+		if lockTimedOut(err) {
+			return fmt.Errorf("%w: database process %d of the last session holds the lock until it has ended", region.ErrUnavailable, h.pid)
+		}
+		return err
 	}
 	deadline := time.Now().Add(timeout)
 	return w.pollForLock(ctx, 0, func(h lockHolder) error {
 		if time.Now().After(deadline) {
-			return h.fencedError(timeout)
+			return fmt.Errorf("%w: %s holds the lock for more than %s; stop it first, or wait for it with --wait-for-lock", region.ErrFenced, h, timeout)
 		}
 		return nil
 	})
-}
-
-// reacquireLock waits for up to the session's lock_timeout. Its error is temporary if the holder is this Store's previous session.
-func (w *Session) reacquireLock(ctx context.Context, timeout time.Duration) error {
-	err := w.lockWith(ctx, "select pg_backend_pid() from pg_advisory_lock($1)")
-	if !lockTimedOut(err) {
-		return err
-	}
-	switch h, findErr := w.findLockHolder(ctx); {
-	case findErr != nil || h.pid == 0:
-		return cmp.Or(findErr, err)
-	case h.pid == w.store.writerPID.Load():
-		return fmt.Errorf("%w: database process %d of the last session holds the lock until it has ended", region.ErrUnavailable, h.pid)
-	default:
-		return h.fencedError(timeout)
-	}
 }
 
 func (w *Session) lockWith(ctx context.Context, query string) error {
@@ -115,7 +103,7 @@ func (w *Session) pollForLock(ctx context.Context, firstGrace time.Duration, onH
 		case err != nil:
 			return err
 		case h.pid != 0:
-			if time.Since(begun) > exitPeriod {
+			if time.Since(begun) > exitPeriod || w.store.writerPID.Load() != 0 {
 				notBefore = time.Now().Add(reconnectGracePeriod)
 			}
 			if err := onHeld(h); err != nil {

@@ -41,7 +41,8 @@ func openWithSession(t *testing.T, cfg store.Config) (*store.Store, *store.Sessi
 func TestLock_OfALostMachineEndsBehindAProxy(t *testing.T) {
 	tier.Full(t)
 	for what, lastStep := range map[string]func(*pgconn.PgConn) error{
-		"idle": func(*pgconn.PgConn) error { return nil },
+		"idle":                 func(*pgconn.PgConn) error { return nil },
+		"within a transaction": func(conn *pgconn.PgConn) error { return conn.Exec(context.Background(), "begin").Close() },
 		"within a pipeline": func(conn *pgconn.PgConn) error {
 			pipeline := conn.StartPipeline(context.Background())
 			pipeline.SendQueryParams("select 1", nil, nil, nil, nil)
@@ -58,6 +59,22 @@ func TestLock_OfALostMachineEndsBehindAProxy(t *testing.T) {
 			}
 			openWithSession(t, cfg)
 		})
+	}
+}
+
+func TestLock_IsKeptWhileASnapshotIsSlow(t *testing.T) {
+	tier.Full(t)
+	cfg, _ := hostedDatabase(t)
+	t.Parallel()
+	cfg.SessionIdleTimeout = store.WriterIdleTimeout
+	_, session := openWithSession(t, cfg)
+	install, err := session.BeginSnapshotInstall(t.Context())
+	if err == nil {
+		time.Sleep(store.WriterIdleTimeout + time.Second)
+		err = install.Commit(t.Context(), nil, 0)
+	}
+	if err != nil {
+		t.Error(err)
 	}
 }
 
@@ -86,7 +103,7 @@ func TestLock_IsLeftToAHolderThatReconnects(t *testing.T) {
 	time.Sleep(3 * time.Second)
 	reconnectAfter(400 * time.Millisecond)
 	administer(t, name, "select pg_terminate_backend(pid) from pg_stat_activity where usename = current_database()")
-	reconnectAfter(5 * time.Second)
+	reconnectAfter(7 * time.Second)
 	if err := acquire(t, cfg); !errors.Is(err, region.ErrFenced) || !strings.Contains(err.Error(), "--wait-for-lock") {
 		t.Errorf("a process that does not wait got %v", err)
 	}

@@ -83,6 +83,8 @@ func (w *Session) checkSchemaVersion(ctx context.Context) error {
 
 // createSchema creates what the database lacks, in one transaction. It avoids IF NOT EXISTS, which may wait for a lock.
 func (w *Session) createSchema(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	names, paragraphs := schemaParagraphs()
 	script := upgradeSQL
 	rows, _ := w.conn.Query(ctx, "select n - 1 from unnest($1::text[]) with ordinality wanted(name, n) where to_regclass(name) is null or to_regclass('log_head') is null and name <> 'schema_version' order by n", names)
@@ -94,7 +96,7 @@ func (w *Session) createSchema(ctx context.Context) error {
 		err = w.conn.PgConn().Exec(ctx, script).Close()
 	}
 	if code := asPgError(err).Code; code == "42501" || code == "3F000" { // A schema without the privilege USAGE counts as missing.
-		err = fmt.Errorf("%w; the role must own the region's tables, and needs: GRANT USAGE, CREATE ON SCHEMA public TO %s", err, pgx.Identifier{w.conn.Config().User}.Sanitize())
+		err = fmt.Errorf("%w; the role must own the region's tables, and be allowed to create more; with the default search_path, run: GRANT USAGE, CREATE ON SCHEMA public TO %s", err, pgx.Identifier{w.conn.Config().User}.Sanitize())
 	}
 	return wrapUnavailable("create the region's tables", err)
 }

@@ -70,9 +70,7 @@ type Session struct {
 // It waits up to timeout for the lock, which a dead process holds until its last transaction ends. It then returns
 // region.ErrFenced if another process holds the lock, or region.ErrUnavailable if this Store's previous session does.
 func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration) (*Session, error) {
-	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
-	defer cancel()
-	w := &Session{store: s, id: uuid.New()}
+	w, begun := &Session{store: s, id: uuid.New()}, time.Now()
 	conn, err := s.owner.ConnectWriter(ctx, w.onNotice)
 	if errors.Is(err, ErrUnusableDSN) {
 		return nil, err
@@ -80,7 +78,7 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 		return nil, wrapUnavailable("connect the writer", err)
 	}
 	w.conn = conn.Conn
-	if err := w.open(ctx, timeout); err != nil {
+	if err := w.open(ctx, timeout, time.Since(begun)); err != nil {
 		w.Close()
 		return nil, err
 	}
@@ -98,15 +96,17 @@ func (w *Session) ConfirmDurable(ctx context.Context) error {
 	return w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 }
 
-func (w *Session) open(ctx context.Context, timeout time.Duration) error {
+func (w *Session) open(ctx context.Context, timeout, loginTime time.Duration) error {
 	if err := w.setLockTimeout(ctx, fmt.Sprint(timeout.Milliseconds())); err != nil {
 		return err
 	}
 	if err := w.checkDatabase(ctx); err != nil {
 		return err
 	}
-	if err := w.setIdleTimeout(ctx, w.store.cfg.SessionIdleTimeout); err != nil {
-		return err
+	if idle := w.store.cfg.SessionIdleTimeout; idle > 0 {
+		if err := w.setIdleTimeout(ctx, max(idle, 2*loginTime)); err != nil { // The writer may have to wait for a login of the pool.
+			return err
+		}
 	}
 	if err := w.acquireLock(ctx, timeout); err != nil {
 		return err

@@ -45,6 +45,8 @@ func (s *Store) UnnormalizedHandleNames(normalized string) []string {
 // loadUnnormalizedHandles builds the index of unnormalized handle names from all non-ASCII names. It runs once per process,
 // because no other process writes the database meanwhile. It takes 250 ms for a million handles.
 func (w *Session) loadUnnormalizedHandles(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
+	defer cancel()
 	s := &w.store.unnormalizedHandles
 	if s.loaded.Load() {
 		return nil

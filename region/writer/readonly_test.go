@@ -1,6 +1,7 @@
 package writer_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +39,12 @@ func TestWriter_WritesNothingToAReadOnlyDatabase(t *testing.T) {
 		}
 	}
 	readOnly("on")
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if problems := r.store.Problems(); len(problems) != 1 || problems[0].Kind != "read-only" {
+			return fmt.Sprint("got the problems ", problems)
+		}
+		return ""
+	})
 	r.tracker.SetMembership(region.World{Regions: []string{"us"}, Digest: "pinned", Pins: region.Pins{"b": "us"}})
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if !r.tracker.Local().DiskFull { // others must lead the handles
@@ -59,9 +66,6 @@ func TestWriter_WritesNothingToAReadOnlyDatabase(t *testing.T) {
 		_, why := r.tracker.Ready()
 		return why
 	})
-	if problems := r.store.Problems(); len(problems) != 1 || problems[0].Kind != "read-only" {
-		t.Errorf("got the problems %v", problems)
-	}
 	r.wire.CutConnections()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if _, why := r.tracker.Ready(); !strings.Contains(why, "is read-only") {

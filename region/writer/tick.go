@@ -94,7 +94,9 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := w.session.SetMembership(ctx, world); err != nil {
+	if err := w.session.SetMembership(ctx, world); store.IsReadOnly(err) {
+		w.noteDiskFull(err) // The session must last, because a new one cannot open, and reads need it.
+	} else if err != nil {
 		return err
 	}
 	w.publishState()

@@ -67,44 +67,51 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	defer releaseLock()
-	topo, self, err := program.LoadRegion(c) // The file may have changed during the wait.
+	cfg, here, err := loadConfig(ctx, c, log) // topology.yaml may have changed during the wait.
 	if err != nil {
 		return err
 	}
-	log = log.With("region", self.Name)
-	here := self.WithListenAddresses()
-	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
+	cfg.TopologyReloads = reloads
+	n, err := node.New(ctx, cfg)
+	if err != nil {
 		return err
+	}
+	if err := writeTLSMarker(cfg.Topology, filepath.Dir(cfg.StoreDir)); err != nil {
+		n.Close()
+		return err
+	}
+	cfg.Logger.Info("listening", "http", here.HTTP, "nats", cfg.Topology.Address(cfg.Region, cfg.Region, topology.NATS), "postgres", n.DatabaseAddress())
+	program.NotifySystemd(log)
+	releaseLock()
+	return runNode(ctx, n)
+}
+
+// loadConfig reads and checks the flags and topology.yaml. It also returns the addresses on which the region will listen.
+func loadConfig(ctx context.Context, c *cli.Command, log *slog.Logger) (cfg node.Config, here topology.Region, err error) {
+	topo, self, err := program.LoadRegion(c)
+	if err != nil {
+		return cfg, here, err
+	}
+	log = log.With("region", self.Name)
+	here = self.WithListenAddresses()
+	if err := program.WaitUntilBindable(ctx, log, here.HTTP, here.NATS, here.NATSMonitor); err != nil {
+		return cfg, here, err
 	}
 	if err := program.CheckNotResolvedToLoopback(ctx, topo, here.HTTP, here.NATS); err != nil {
-		return err
+		return cfg, here, err
 	}
 	dataDir := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
-	cfg := node.Config{
-		Region: self.Name, Topology: topo, TopologyReloads: reloads, StoreDir: filepath.Join(dataDir, "stream"),
+	cfg = node.Config{
+		Region: self.Name, Topology: topo, StoreDir: filepath.Join(dataDir, "stream"),
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), RequirePeer: c.Bool("require-peer"), Logger: log,
 	}
 	if err := setLimits(&cfg, c.Int("postgres-connections"), c.String("cache-size")); err != nil {
-		return err
+		return cfg, here, err
 	}
-	if err := checkPlaintextExposure(ctx, cfg, dataDir); err != nil {
-		return err
-	}
-	n, err := node.New(ctx, cfg)
-	if err != nil {
-		return err
-	}
-	if err := writeTLSMarker(topo, dataDir); err != nil {
-		n.Close()
-		return err
-	}
-	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.DatabaseAddress())
-	program.NotifySystemd(log)
-	releaseLock()
-	return runNode(ctx, n)
+	return cfg, here, checkPlaintextExposure(ctx, cfg, dataDir)
 }
 
 // leadershipTransferTimeout bounds how long a stopping region waits for its peers to take over its leader roles.

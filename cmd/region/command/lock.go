@@ -1,14 +1,12 @@
 package command
 
 import (
-	"cmp"
 	"context"
 	"log/slog"
 
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/cli/program"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
@@ -20,21 +18,16 @@ func waitForLock(ctx context.Context, c *cli.Command, log *slog.Logger, reloads 
 	if !c.Bool("wait-for-lock") {
 		return func() {}, nil
 	}
-	topo, self, err := program.LoadRegion(c)
+	cfg, _, err := loadConfig(ctx, c, log)
 	if err != nil {
 		return nil, err
 	}
-	if err := setLimits(&node.Config{}, c.Int("postgres-connections"), c.String("cache-size")); err != nil {
-		return nil, err
-	}
-	if _, err := trust.Open(trust.ConfigFor(topo, trust.Identity{Kind: trust.KindRegion, Name: self.Name})); err != nil {
+	if _, err := trust.Open(trust.ConfigFor(cfg.Topology, trust.Identity{Kind: trust.KindRegion, Name: cfg.Region})); err != nil {
 		return nil, err
 	}
 	program.NotifySystemd(log)
 	defer discardReloads(reloads)()
-	return store.WaitForLock(ctx, store.Config{
-		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"), Region: self.Name, Logger: log.With("region", self.Name),
-	})
+	return store.WaitForLock(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region, Logger: cfg.Logger})
 }
 
 // discardReloads drops new versions of topology.yaml until stop is called. The feed would otherwise keep the first one,
