@@ -12,6 +12,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Sink stores the log entries that are read from peer regions. The region's database writer implements it.
@@ -40,6 +41,7 @@ type Applier struct {
 
 	// The remaining fields are accessed only by Run's goroutine.
 
+	loop            *watchdog.Loop
 	backoff         time.Duration // delay before reconnecting to the peer's stream
 	lastStreamFault streamFault
 	// highestLoggedLevel suppresses repeated log messages. It is the highest severity logged since the stream last
@@ -70,12 +72,15 @@ func (a *Applier) Problems() []region.Problem {
 // Run reads and delivers the peer's log, reconnecting after errors, until ctx is cancelled.
 func (a *Applier) Run(ctx context.Context) error {
 	defer a.pageReader.client.CloseIdleConnections()
+	a.loop = a.cfg.Watchdog.Loop("applier/" + a.cfg.Peer)
+	defer a.loop.Remove()
 	for {
 		begin := time.Now()
 		err := a.readStreamWithHTTPFallback(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
+		a.loop.End(a.unlessCaughtUp(err))
 		if time.Since(begin) > a.cfg.RetryMax {
 			a.backoff = a.cfg.RetryMin
 		}
@@ -93,17 +98,29 @@ func (a *Applier) Run(ctx context.Context) error {
 	}
 }
 
+// unlessCaughtUp returns err, or nil if all entries that the peer has reported are stored in spite of it.
+func (a *Applier) unlessCaughtUp(err error) error {
+	if head := a.cfg.ReportedLogHead(a.cfg.Peer); storedTail(a.sink, head.Origin).seq >= head.Seq {
+		return nil
+	}
+	return err
+}
+
 // readStreamWithHTTPFallback reads the peer's stream until an error occurs. It first waits until the peer is connected and
 // the sink accepts entries. If the stream is unusable, it reads the entries over HTTP (GET /log) instead.
 func (a *Applier) readStreamWithHTTPFallback(ctx context.Context) error {
 	if err := a.sink.WaitAcceptingDeliveries(ctx); err != nil {
 		return err
 	}
+	if !a.peer.Connected() {
+		a.loop.End(nil) // An applier whose peer is absent is idle.
+	}
 	select {
 	case <-a.peer.LinkUp():
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+	a.loop.Begin()
 	err := a.runStreamSession(ctx)
 	if needsHTTPFallback(errorCauseLabel(err)) {
 		err = cmp.Or(a.catchUpOverHTTP(ctx), err)
@@ -116,7 +133,7 @@ func (a *Applier) deliverBatch(ctx context.Context, _ string, b *entryBatch) err
 	if len(b.entries) == 0 {
 		return nil
 	}
-	if err := b.deliver(ctx, a.sink, a.cfg.Logger, a.cfg.Peer); err != nil {
+	if err := b.deliver(ctx, a.sink, a.loop, a.cfg.Logger, a.cfg.Peer); err != nil {
 		return err
 	}
 	a.metrics.recordDelivery(b)

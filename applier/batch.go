@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 var (
@@ -68,13 +69,16 @@ func (b *entryBatch) add(r region.EncodedEntry) error {
 }
 
 // deliver passes the batch's entries to sink, which stores them. The batch must not be empty.
-func (b *entryBatch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
+func (b *entryBatch) deliver(ctx context.Context, sink Sink, loop *watchdog.Loop, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
 	for _, e := range b.entries {
 		trace.LogEntryStage(log, e.Traced, region.EntryReceived, b.origin, e.Seq, slog.String("peer", peer))
 	}
+	loop.Pause() // The writer may hold a delivery back while it merges a backlog. If it hangs, the region is not ready.
+	defer loop.Begin()
 	if err := sink.Deliver(ctx, b.entries); err != nil {
 		return fmt.Errorf("%w %d to %d of %s: %w", errDeliverFailed, first, b.lastEntry.seq, b.origin, err)
 	}
+	loop.End(nil)
 	return nil
 }

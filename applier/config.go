@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Size limits of a batch. The last entry of a batch may exceed them.
@@ -26,6 +27,7 @@ type Config struct {
 	BadEntryRetryDelay time.Duration // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
 	Dial               Dial          // opens connections for GET /log. Defaults to a TCP dialer
 	Logger             *slog.Logger
+	Watchdog           *watchdog.Watchdog // may be nil
 }
 
 func (c Config) withDefaults() Config {
@@ -45,6 +47,7 @@ type RelayConfig struct {
 	BadEntryRetryDelay time.Duration              // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s
 	Dial               Dial                       // opens connections for GET /log. Defaults to a TCP dialer
 	Logger             *slog.Logger
+	Watchdog           *watchdog.Watchdog // may be nil
 }
 
 func (c RelayConfig) withDefaults() RelayConfig {

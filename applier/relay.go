@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // numRelayWorkers is the number of logs that are read at once.
@@ -79,7 +80,7 @@ func (r *Relay) relayPage(ctx context.Context) bool {
 		return false
 	}
 	before := storedTail(r.sink, w.Origin)
-	err := r.readPageFromAnyPeer(ctx, w)
+	err := r.loopOf(w.Origin).Do(func() error { return r.readPageFromAnyPeer(ctx, w) })
 	pause := r.cfg.PollInterval
 	switch {
 	case ctx.Err() != nil:
@@ -95,6 +96,11 @@ func (r *Relay) relayPage(ctx context.Context) bool {
 	return true
 }
 
+// loopOf returns the watchdog's loop for one log, so that the progress of other logs does not hide its failures.
+func (r *Relay) loopOf(log crdt.Origin) *watchdog.Loop {
+	return r.cfg.Watchdog.Loop("relay/" + log.String())
+}
+
 // claimNextDueLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
 func (r *Relay) claimNextDueLog() (w position.RelayRequest, ok bool) {
 	wanted, now := r.tracker.View().LogsToRelay(r.cfg.UnreachableAfter), time.Now()
@@ -102,6 +108,7 @@ func (r *Relay) claimNextDueLog() (w position.RelayRequest, ok bool) {
 	defer r.mu.Unlock()
 	for _, log := range r.schedule.prune(wanted, now) {
 		r.markRecovered(log)
+		r.loopOf(log).Remove()
 	}
 	return r.schedule.beginNextRead(wanted, now)
 }
@@ -121,7 +128,7 @@ func (r *Relay) deliverBatch(ctx context.Context, sourceRegion string, b *entryB
 	if len(b.entries) == 0 {
 		return nil
 	}
-	if err := b.deliver(ctx, r.sink, r.cfg.Logger, sourceRegion); err != nil {
+	if err := b.deliver(ctx, r.sink, r.loopOf(b.origin), r.cfg.Logger, sourceRegion); err != nil {
 		return err
 	}
 	r.metrics.entries.WithLabelValues(sourceRegion).Add(float64(len(b.entries)))

@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/watchdog"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
@@ -34,6 +35,7 @@ type relay struct {
 	reg     *prometheus.Registry
 	logged  *logtest.Log
 	every   time.Duration
+	loops   *watchdog.Watchdog
 
 	mu      sync.Mutex
 	reports map[string]region.Report
@@ -54,7 +56,7 @@ func newRelay(sink *sink, holders map[string]*logServer) *relay {
 func (r *relay) run(t *testing.T, after time.Duration) {
 	t.Helper()
 	relay, err := applier.NewRelay(applier.RelayConfig{
-		UnreachableAfter: after, PollInterval: r.every, BadEntryRetryDelay: 300 * time.Millisecond,
+		UnreachableAfter: after, PollInterval: r.every, Watchdog: r.loops, BadEntryRetryDelay: 300 * time.Millisecond,
 		Address: func(name string) string { return r.holders[name].address() },
 		Logger:  slog.New(slog.NewTextHandler(r.logged, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	}, r.sink, r.sink.tracker, r.reg)

@@ -39,6 +39,7 @@ func (a *Applier) runStreamSession(ctx context.Context) error {
 	defer s.Close()
 	a.metrics.pendingEntries.Set(float64(state.LastSeq - at.seq))
 	for knownLast := state.LastSeq; ; {
+		a.loop.Begin()
 		at, err = a.deliverNextBatch(ctx, s, entryBatch{origin: state.Origin, lastEntry: at})
 		switch now := storedTail(a.sink, state.Origin); {
 		case errors.Is(err, errStreamIdle):
@@ -49,6 +50,9 @@ func (a *Applier) runStreamSession(ctx context.Context) error {
 		if err != nil {
 			a.recordStreamFault(at.seq+1, err)
 			return err
+		}
+		if at.seq >= knownLast {
+			a.loop.End(nil)
 		}
 	}
 }

@@ -27,6 +27,8 @@ type Config struct {
 	MaxConnections int // limit of connections to the database. Defaults to store.DefaultConnections
 	CacheBytes     int // size of the row cache. Defaults to rowcache.DefaultBytes
 
+	AllowAsyncStandbys bool // whether it is intended that no standby of the database is synchronous
+
 	Clock     state.ClockMode // kind of timestamps for last-writer-wins data types. Defaults to state.HLC
 	ClockSkew time.Duration   // offset that is added to the physical clock
 	// ClockSkewFile, if it exists, holds a duration such as -200ms that replaces ClockSkew. It is
@@ -35,6 +37,7 @@ type Config struct {
 
 	Writer                 writer.Config // the writer's intervals and limits; New sets its other fields
 	MonitorInterval        time.Duration // time between two runs of the periodic maintenance loop. Defaults to 1 s
+	LoopStuckAfter         time.Duration // how long a background loop may hang or fail before that is a problem. Defaults to 30 s
 	FeedHeartbeatInterval  time.Duration // heartbeat interval of the change feed. Defaults to 5 s
 	LogEntriesPerPartition uint64        // log entries per table partition; 0 selects the default of package store
 	Machine                Machine       // provides the database, streams, network and clock. Defaults to Postgres, JetStream and the system's own

@@ -67,7 +67,7 @@ func (n *Node) connect(r streamEndpoint) (*peerLink, error) {
 		return l, nil
 	}
 	l.applier, err = applier.New(applier.Config{
-		Peer: r.name, Address: n.peerAddress, ReportedLogHead: trackerAdapter{n.tracker}.PeerHead, Dial: n.peerDialer(), Logger: n.cfg.Logger,
+		Peer: r.name, Address: n.peerAddress, ReportedLogHead: trackerAdapter{n.tracker}.PeerHead, Dial: n.peerDialer(), Watchdog: n.watchdog, Logger: n.cfg.Logger,
 	}, peer, n.writer, l.metrics)
 	if err != nil {
 		peer.Close()

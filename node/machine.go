@@ -48,6 +48,7 @@ type Store interface {
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	RowCounts(ctx context.Context) (store.RowCounts, error)
 	DiskUsage(ctx context.Context) (store.DiskUsage, error)
+	CountAsyncStandbys(ctx context.Context) (int, error)
 	Problems() []region.Problem
 	Address() string
 	WhyUnreadable() string

@@ -22,6 +22,7 @@ func (n *Node) peerLinks() []*peerLink {
 // region has been decommissioned.
 func (n *Node) runPeerLinks(ctx context.Context) error {
 	defer func() { n.closeLinks(n.linksToRemovedRegions) }()
+	loop := n.watchdog.Loop("topology")
 	for {
 		for _, l := range n.peerLinks() {
 			l.start(ctx)
@@ -30,15 +31,18 @@ func (n *Node) runPeerLinks(ctx context.Context) error {
 		if len(n.linksToRemovedRegions) > 0 {
 			look = time.After(time.Second)
 		}
+		loop.End(nil) // A refused file is a problem of its own.
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-look:
+			loop.Begin()
 			n.closeDecommissionedLinks(func(l *peerLink) bool { return !l.Connected() || time.Since(l.removedAt) > decommissionTimeout })
 		case next := <-n.cfg.TopologyReloads.Topologies:
 			if _, err := next.Region(n.cfg.Region); err != nil {
 				return n.decommission(ctx, next)
 			}
+			loop.Begin()
 			if err := n.applyTopology(next); err != nil {
 				n.cfg.TopologyReloads.RecordRefusal(n.cfg.Logger, err)
 				continue

@@ -21,6 +21,7 @@ func (c metricsCollector) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_"+name, help, nil, labels), prometheus.GaugeValue, value)
 	}
 	c.collectRegion(gauge)
+	c.collectHealth(gauge)
 	c.collectPeers(gauge)
 	c.collectLogs(gauge)
 	c.collectStorageUsage(gauge)
@@ -48,6 +49,14 @@ func (c metricsCollector) collectRegion(gauge gaugeFunc) {
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.PinsNotInTopology())), nil)
 	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", metric.Bool(n.whyHandlesUnavailable() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockAheadOfMedian().Seconds(), nil)
+}
+
+func (c metricsCollector) collectHealth(gauge gaugeFunc) {
+	for _, l := range c.node.watchdog.Status() {
+		gauge("loop_stuck", "1 if a background loop hangs or keeps failing; /status has the error.", metric.Bool(l.Stuck), prometheus.Labels{"loop": l.Name})
+	}
+	gauge("stock_frozen_units", "Units of all stocks that no region sells until an operator releases them.", c.node.frozenStock.Total().Units, nil)
+	gauge("database_standbys_asynchronous", "1 if the database has had standbys for a minute, none is synchronous, and that is not declared as intended.", metric.Bool(c.node.standbyWarnings() != nil), nil)
 }
 
 func (c metricsCollector) collectPeers(gauge gaugeFunc) {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -13,10 +12,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // The monitor is the region's periodic maintenance loop. It measures storage, de-registers peers for which too much log
-// is retained, saves the peers' progress, and aborts abandoned handle reservations.
+// is retained, saves the peers' progress, checks the database's standbys, and aborts abandoned handle reservations.
 type monitor struct {
 	node                     *Node
 	growthByStore            map[string]growthWindow  // recent sizes, by store name
@@ -28,9 +28,11 @@ type monitor struct {
 	savedPeers           []store.Peer         // the peers' state at the last save
 	localStateAtLastSave *position.LocalState // this region's committed state when the peers' progress was last saved
 	peersSavedAt         time.Time
+	lastSaveFailed       bool
+	peersLoop            *watchdog.Loop // loads and saves the peers' state
 
-	clockWarningLogged     bool   // a warning about the clock was logged, and still applies
-	lastRoundFailed        bool   // whether the last iteration of the maintenance loop failed
+	checksWithAsyncStandbys atomic.Int64 // consecutive checks that found standbys, but no synchronous one
+
 	loggedTopologyMismatch string // the last logged difference between this region's topology.yaml and its peers'
 	// lastTopologyMismatch is the difference from the peers' topology.yaml that the last check found. A difference is logged
 	// only if two checks in a row find it, because regions reload the file at different times.
@@ -45,7 +47,7 @@ type spaceUsage struct {
 }
 
 func newMonitor(n *Node) *monitor {
-	k := &monitor{node: n, growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
+	k := &monitor{node: n, peersLoop: n.watchdog.Loop("maintenance/peers"), growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
 	k.latestSpaceUsage.Store(&spaceUsage{})
 	k.appliedByAllPeers.Store(&crdt.Vector{})
 	return k
@@ -61,26 +63,14 @@ func (k *monitor) run(ctx context.Context) error {
 	ticker := time.NewTicker(k.node.cfg.MonitorInterval)
 	defer ticker.Stop()
 	for round := 0; ; round++ {
-		k.logFailure(ctx, k.runMaintenanceRound(ctx, round%roundsPerStorageMeasurement == 0))
+		k.runMaintenanceRound(ctx, round%roundsPerStorageMeasurement == 0)
 		k.logTopologyMismatch()
-		k.logClockProblem()
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-ticker.C:
 		}
 	}
-}
-
-// logFailure logs when the maintenance loop starts to fail, and when it succeeds again.
-func (k *monitor) logFailure(ctx context.Context, err error) {
-	if err != nil && !k.lastRoundFailed && ctx.Err() == nil {
-		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
-	}
-	if err == nil && k.lastRoundFailed {
-		k.node.cfg.Logger.Info("stores are measured and peers are saved again")
-	}
-	k.lastRoundFailed = err != nil
 }
 
 // logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
@@ -100,21 +90,27 @@ func (k *monitor) logTopologyMismatch() {
 }
 
 // runMaintenanceRound saves the write watermarks and the peers' progress. If withSlowTasks is true, it also measures
-// storage and aborts abandoned handle reservations. It continues after an error, and returns all errors.
-func (k *monitor) runMaintenanceRound(ctx context.Context, withSlowTasks bool) error {
-	errs := []error{k.saveWriteWatermarks(ctx)}
+// storage, aborts abandoned handle reservations, and checks the standbys. Each task reports to the watchdog separately, so
+// that the success of one does not hide the failures of another.
+func (k *monitor) runMaintenanceRound(ctx context.Context, withSlowTasks bool) {
+	run := func(name string, task func(context.Context) error) {
+		loop := k.node.watchdog.Loop("maintenance/" + name)
+		loop.Begin()
+		loop.End(task(ctx))
+	}
+	run("completeness", k.saveWriteWatermarks)
 	if withSlowTasks {
-		errs = append(errs, k.measureStorage(ctx))
+		run("storage", k.measureStorage)
 	}
 	applied := k.node.tracker.View().AppliedByAll()
 	if k.snapshotPeerProgressIfSaveDue() {
-		errs = append(errs, k.node.store.SavePeers(ctx, k.savedPeers))
+		k.lastSaveFailed = k.peersLoop.Do(func() error { return k.node.store.SavePeers(ctx, k.savedPeers) }) != nil
 	}
 	k.appliedByAllPeers.Store(&applied) // allow deleting these entries even if the save failed, because nothing else frees a full disk
 	if withSlowTasks {
-		errs = append(errs, k.abortAbandonedReservations(ctx))
+		run("reservations", k.abortAbandonedReservations)
+		run("standbys", k.checkStandbys)
 	}
-	return errors.Join(errs...)
 }
 
 // deletableLogEntries returns the log entries that all registered peers have applied. It uses the peers' last saved
@@ -143,7 +139,7 @@ func (k *monitor) saveWriteWatermarks(ctx context.Context) error {
 // due after any progress, after a failure, and at least once a minute.
 func (k *monitor) snapshotPeerProgressIfSaveDue() bool {
 	peers, local := k.currentPeerRows(), k.node.tracker.Local()
-	if !k.lastRoundFailed && local == k.localStateAtLastSave && slices.EqualFunc(peers, k.savedPeers, samePeerProgress) && time.Since(k.peersSavedAt) < time.Minute {
+	if !k.lastSaveFailed && local == k.localStateAtLastSave && slices.EqualFunc(peers, k.savedPeers, samePeerProgress) && time.Since(k.peersSavedAt) < time.Minute {
 		return false
 	}
 	k.savedPeers, k.localStateAtLastSave, k.peersSavedAt = peers, local, time.Now()

@@ -17,6 +17,7 @@ import (
 	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
+	"github.com/pangea-db/pangea/region/escrow"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
@@ -24,6 +25,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/region/watchdog"
 	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/shipper"
 )
@@ -50,6 +52,8 @@ type Node struct {
 	bootstrapper          *bootstrap.Bootstrapper
 	shipper               *shipper.Shipper
 	monitor               *monitor
+	watchdog              *watchdog.Watchdog
+	frozenStock           *escrow.FrozenCounter
 	gc                    *gc.Collector
 	handles               *handles.Handles
 	eraser                *eraser.Eraser
@@ -71,6 +75,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
 	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
+	n.watchdog = watchdog.New(cfg.LoopStuckAfter)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	defer func() {
 		if err != nil {
@@ -111,8 +116,11 @@ func (n *Node) RunUntil(ctx, serving context.Context) error {
 			return n.api.Run(ctx, n.listener)
 		},
 		n.writer.Run, n.runShipper, n.relay.Run, n.bootstrapper.Run,
-		func(ctx context.Context) error { return n.tracker.PublishReports(ctx, n.stream) },
-		n.monitor.run, n.runRetention,
+		func(ctx context.Context) error {
+			return n.tracker.PublishReports(ctx, watchedPublisher{n.stream, n.watchdog.Loop("reports")})
+		},
+		func(ctx context.Context) error { return n.frozenStock.Run(ctx, n.watchdog.Loop("frozen_stock")) },
+		n.monitor.run, n.runRetention, n.logProblems,
 		n.election.Run,
 		n.runPeerLinks,
 		n.trust.WatchCredentialFiles,
@@ -142,7 +150,9 @@ func (n *Node) waitDatabaseOpen(ctx context.Context) bool {
 		return false
 	}
 	for !n.peersLoaded {
+		n.monitor.peersLoop.Begin()
 		peers, err := n.store.RegisterAndListPeers(ctx, n.topology.Load().Peers(n.cfg.Region))
+		n.monitor.peersLoop.End(err)
 		for _, p := range peers {
 			n.tracker.RestorePeer(p.Region, p.HoldsLogRetention, p.LastReportAt, p.Format, p.StoredUpTo, p.AppliedUpTo)
 		}

@@ -34,7 +34,7 @@ import (
 
 func (n *Node) loadCredentials() (err error) {
 	c := trust.ConfigFor(n.cfg.Topology, trust.Identity{Kind: trust.KindRegion, Name: n.cfg.Region})
-	c.Registerer, c.Logger = n.registry, n.cfg.Logger
+	c.Registerer, c.Logger, c.Watchdog = n.registry, n.cfg.Logger, n.watchdog
 	n.trust, err = trust.Open(c)
 	return err
 }
@@ -64,7 +64,7 @@ func (n *Node) openWriter() {
 	n.tracker.TrackDatabase(n.store.WhyUnreadable)
 	n.tracker.TrackIndexes(func() map[string]bool { return n.store.Indexes().Completeness(n.indexDefinitions()) })
 	n.election = election.New(election.Config{
-		Region: n.cfg.Region, ProcessID: n.instanceID, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, ProcessID: n.instanceID, Watchdog: n.watchdog, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
 	if guards.ReadinessOff() {
@@ -79,7 +79,11 @@ func (n *Node) openWriter() {
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.ReadLog, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
 	c.PublishApplied = n.feed.Publish
-	c.OnCommit = func(rows *state.Rows) { n.gc.NotifyCommit(rows) }
+	n.frozenStock = &escrow.FrozenCounter{List: n.store.List, Accounts: n.escrowAccounts}
+	c.OnCommit = func(rows *state.Rows) {
+		n.gc.NotifyCommit(rows)
+		n.frozenStock.NotifyCommit(rows)
+	}
 	c.BackgroundBacklog = func(kind schedule.Kind) schedule.Backlog { return n.gc.Backlog(kind) }
 	c.RunInBackground = func(ctx context.Context) {
 		if n.waitDatabaseOpen(ctx) {
@@ -87,7 +91,12 @@ func (n *Node) openWriter() {
 		}
 	}
 	n.writer = writer.New(c, n.store, n.tracker)
-	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
+	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Watchdog: n.watchdog, Logger: n.cfg.Logger})
+}
+
+func (n *Node) escrowAccounts() (accounts region.EscrowAccounts, ready bool) {
+	ready, _ = n.tracker.Ready()
+	return n.tracker.View().EscrowAccounts(), ready
 }
 
 func (n *Node) indexDefinitions() []index.Definition { return n.topology.Load().IndexDefinitions() }
@@ -119,14 +128,14 @@ func (n *Node) openStream() (err error) {
 		return err
 	}
 	age := n.cfg.Topology.Retention.LogAgeOrDefault()
-	c := shipper.Config{StreamCheckInterval: min(5*time.Second, age/5), MinRebuildInterval: age / 10, Logger: n.cfg.Logger}
+	c := shipper.Config{StreamCheckInterval: min(5*time.Second, age/5), MinRebuildInterval: age / 10, Watchdog: n.watchdog, Logger: n.cfg.Logger}
 	n.shipper, err = shipper.New(c, n.writer.Commits(), n.registry)
 	return err
 }
 
 // openRelayAndBootstrapper creates the relay and the bootstrapper, which fetch the data that the peers' streams cannot deliver.
 func (n *Node) openRelayAndBootstrapper() (err error) {
-	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Logger: n.cfg.Logger}
+	c := applier.RelayConfig{Address: n.peerAddress, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.peerDialer(), Watchdog: n.watchdog, Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
 		c.UnreachableAfter = relay.AfterUnreachableFor
 	}
@@ -134,7 +143,7 @@ func (n *Node) openRelayAndBootstrapper() (err error) {
 		return err
 	}
 	n.bootstrapper, err = bootstrap.New(bootstrap.Config{
-		Region: n.cfg.Region, Address: n.peerAddress, Dial: n.peerDialer(), Registerer: n.registry, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, Address: n.peerAddress, Dial: n.peerDialer(), Watchdog: n.watchdog, Registerer: n.registry, Logger: n.cfg.Logger,
 	}, n.tracker, n.writer)
 	return err
 }

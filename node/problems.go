@@ -1,10 +1,13 @@
 package node
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -14,7 +17,7 @@ const maxClockOffset = time.Second
 
 // problems returns the conditions of this region that last until an operator acts.
 func (n *Node) problems() []region.Problem {
-	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(), n.gc.Problems(), n.trust.Problems())
+	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(), n.loopProblems(), n.frozenStock.Problems(), n.trust.Problems())
 }
 
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
@@ -35,14 +38,37 @@ func (n *Node) clockProblems() []region.Problem {
 	return []region.Problem{{Kind: "clock", Detail: detail, Remedy: remedy}}
 }
 
-// logClockProblem logs when clockProblems starts or stops reporting a problem.
-func (k *monitor) logClockProblem() {
-	problems := k.node.clockProblems()
-	switch {
-	case problems != nil && !k.clockWarningLogged:
-		k.node.cfg.Logger.Warn(problems[0].Detail, "remedy", problems[0].Remedy)
-	case problems == nil && k.clockWarningLogged:
-		k.node.cfg.Logger.Info("the clock agrees with those of the other regions again")
+// logProblems logs when a problem begins and ends, until ctx is cancelled. It does not use the database, so it keeps
+// running while other loops hang.
+func (n *Node) logProblems(ctx context.Context) error {
+	var logged map[string]region.Problem
+	for poll.Sleep(ctx, n.cfg.MonitorInterval) {
+		current := n.problemsToLog()
+		for _, name := range slices.Sorted(maps.Keys(current)) {
+			if _, known := logged[name]; !known {
+				n.cfg.Logger.Warn(current[name].Detail, "problem", name, "remedy", current[name].Remedy)
+			}
+			delete(logged, name)
+		}
+		for _, name := range slices.Sorted(maps.Keys(logged)) {
+			n.cfg.Logger.Info("a problem has ended", "problem", name)
+		}
+		logged = current
 	}
-	k.clockWarningLogged = problems != nil
+	return nil
+}
+
+// problemsToLog returns the problems and warnings that no component logs itself, by kind. Each stuck loop is a kind of its own.
+func (n *Node) problemsToLog() map[string]region.Problem {
+	all := slices.Concat(n.clockProblems(), n.frozenStock.Problems(), n.standbyWarnings())
+	for _, l := range n.watchdog.Status() {
+		if l.Stuck {
+			all = append(all, describeStuckLoops("loop-stuck/"+l.Name, l)...)
+		}
+	}
+	byKind := map[string]region.Problem{}
+	for _, p := range all {
+		byKind[p.Kind] = p
+	}
+	return byKind
 }

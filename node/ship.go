@@ -32,7 +32,10 @@ func (n *Node) runShipper(ctx context.Context) error {
 		if local.Head.Seq == 0 {
 			lastEmptyLog = local.Origin
 		}
+		loop := n.watchdog.Loop(shipper.LoopName)
+		loop.Begin()
 		tail, err := n.streamTail(ctx, local.Origin)
+		loop.End(err)
 		if err != nil {
 			n.allowServingIfReplayBlocked(local.Origin, since, err)
 			poll.Sleep(ctx, replayMinBackoff)

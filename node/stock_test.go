@@ -169,6 +169,8 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 			lose(t, w)
 			waitStock(t, w, "eu", "lamp", "19 10 9")
 			waitStock(t, w, "us", "lamp", "19 0 9")
+			others := int(w.QueryInt(t, "eu", "select sum(case move when 'added' then total else -total end) from stock where key <> 'lamp'")) // from openShop
+			waitFrozenUnits(t, w, others+9)
 			wantProblem(t, w.Do(t, "eu", "POST", "/stock/lamp/take", by(11)), 503, "rights-away", "region", "us")
 			wantProblem(t, w.Do(t, "us", "POST", "/release/lamp", by(6)), 421, "not-owner", "owner", "eu")
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
@@ -179,6 +181,7 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 			})
 			wantProblem(t, w.Do(t, "eu", "POST", "/release/lamp", by(6)), 422, "impossible", "status", "422")
 			waitStock(t, w, "us", "lamp", "16 3 0")
+			waitFrozenUnits(t, w, others)
 			w.OK(t, "us", "POST", "/stock/lamp/take", by(16), "Prefer", "wait=30")
 		})
 	}

@@ -30,6 +30,16 @@ type Status struct {
 	Indexes        []IndexStatus        `json:"indexes,omitempty"`
 	Bootstrap      *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 	Problems       []Problem            `json:"problems,omitempty"`
+	Warnings       []Problem            `json:"warnings,omitempty"` // risks that may be intended, and do not fail `pangea status`
+	Loops          []LoopStatus         `json:"loops,omitempty"`
+}
+
+// LoopStatus is the progress of one background loop.
+type LoopStatus struct {
+	Name                   string  `json:"name"`
+	Stuck                  bool    `json:"stuck"`
+	SecondsWithoutProgress float64 `json:"no_progress_seconds"` // for how long the current step has run, or all steps have failed
+	Error                  string  `json:"error,omitempty"`     // the error of the last step
 }
 
 // Problem is a condition of a region or router that lasts until an operator acts. `pangea status` prints it, and fails.

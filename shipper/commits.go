@@ -64,7 +64,9 @@ func (s *Shipper) publishCommits(ctx context.Context, next uint64) (suspectSeq u
 		}
 		flush.Stop()
 		due = time.Now().Add(s.cfg.PublishInterval)
+		s.loop.Begin()
 		next, err = s.publish(ctx, next, batch.entries)
+		s.loop.End(err)
 		batch = pendingBatch{firstSeq: next}
 	}
 	return suspectSeq, err

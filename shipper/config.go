@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"log/slog"
 	"time"
+
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Config describes a Shipper.
@@ -14,7 +16,11 @@ type Config struct {
 	RetryMin            time.Duration // initial backoff after an error. Defaults to 100 ms
 	RetryMax            time.Duration // maximum backoff. Defaults to 5 s
 	Logger              *slog.Logger
+	Watchdog            *watchdog.Watchdog // may be nil
 }
+
+// LoopName is the shipper's name in the watchdog.
+const LoopName = "shipper"
 
 // maxBatchBytes is how many bytes the shipper publishes before it waits for JetStream's acknowledgements.
 const maxBatchBytes = 8 << 20

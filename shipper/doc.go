@@ -14,5 +14,6 @@
 // entries that peers read next, with the outbox. It rebuilds a stream that is missing, incomplete, divergent or stuck,
 // or whose files contain erased data. The new stream gets the whole outbox, including entries that every peer has,
 // because a restored database recovers the writes since its backup from the stream. Peers read /log until the stream is
-// refilled. Entries remain in the outbox while the stream is unavailable.
+// refilled. Entries remain in the outbox while the stream is unavailable. While the outbox is unavailable, new commits
+// are still published from memory, as long as they continue a stream that was compared with it.
 package shipper

@@ -15,7 +15,7 @@ import (
 // the stream from the oldest retained entry, and returns the next sequence number to publish. It fails if a peer may
 // still need the deleted entry.
 func (s *Shipper) skipTrimmedEntries(ctx context.Context, next uint64) (uint64, error) {
-	bounds, err := s.log.Outbox.Bounds(ctx)
+	bounds, err := s.readBounds(ctx)
 	if err != nil {
 		return next, err
 	}
@@ -51,14 +51,16 @@ func (s *Shipper) chooseRebuildStartSeq(tail stream.Tail, bounds OutboxBounds, f
 // publish. The defect f is nil if the old stream is healthy.
 func (s *Shipper) rebuildStream(ctx context.Context, firstSeq, headSeq uint64, f *streamDefect) (uint64, error) {
 	s.rebuildReason = cmp.Or(s.rebuildReason, f) // keep the original defect, not one that a failed rebuild has caused
+	s.streamVerified = s.streamVerified && f == nil
 	if err := s.checkOutboxNotRolledBack(ctx, headSeq); err != nil {
 		return 0, err
 	}
 	// Read the first entries now, because retention may delete them from the outbox while the stream is being created.
-	records, err := s.log.Outbox.ReadAfter(ctx, firstSeq-1, maxBatchBytes)
+	records, err := s.readAfter(ctx, firstSeq-1, maxBatchBytes)
 	if err != nil {
 		return 0, fmt.Errorf("read the outbox from %d: %w", firstSeq, err)
 	}
+	s.streamVerified = false
 	if err := s.log.Stream.Recreate(ctx, firstSeq); err != nil {
 		return 0, err
 	}
@@ -75,7 +77,7 @@ func (s *Shipper) checkOutboxNotRolledBack(ctx context.Context, expectedHeadSeq 
 	if expectedHeadSeq == 0 {
 		return nil
 	}
-	records, err := s.log.Outbox.ReadAfter(ctx, expectedHeadSeq-1, 1)
+	records, err := s.readAfter(ctx, expectedHeadSeq-1, 1)
 	switch {
 	case errors.Is(err, region.ErrTrimmed):
 		return nil

@@ -19,7 +19,9 @@ func (s *Shipper) checkAndRepairStream(ctx context.Context, suspectSeq uint64) (
 	if err != nil {
 		return 0, err
 	}
-	bounds, err := s.log.Outbox.Bounds(ctx)
+	nextSeqAtTail := s.nextSeq // Each read of the outbox may publish entries beyond tail.
+	s.streamVerified = s.streamVerified && tail.Origin == s.log.Origin && tail.NextSeq == s.nextSeq && tail.DamageReason == ""
+	bounds, err := s.readBounds(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -29,7 +31,7 @@ func (s *Shipper) checkAndRepairStream(ctx context.Context, suspectSeq uint64) (
 	if tail, err = s.trimStream(ctx, tail, bounds); err != nil {
 		return 0, err
 	}
-	f, err := s.findStreamDefect(ctx, tail, bounds, suspectSeq)
+	f, err := s.findStreamDefect(ctx, tail, bounds, nextSeqAtTail, suspectSeq)
 	if err != nil {
 		return 0, err
 	}
@@ -46,12 +48,15 @@ func (s *Shipper) checkAndRepairStream(ctx context.Context, suspectSeq uint64) (
 	}
 	s.diskErasure.setOldestOnDisk(s.log.Origin, tail.FirstSeqAtCreation)
 	s.logRebuild(tail.NextSeq, bounds.Head) // a rebuild that seemed to fail may have succeeded; if so, log it now
+	if s.nextSeq > nextSeqAtTail {
+		return s.nextSeq, nil
+	}
 	return tail.NextSeq, nil
 }
 
 // findStreamDefect spot-checks the stream, and returns the first defect found, or nil. It reads the last entry, the
 // entry that each peer needs next, and the entry at suspectSeq.
-func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds OutboxBounds, suspectSeq uint64) (*streamDefect, error) {
+func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds OutboxBounds, nextSeqAtTail, suspectSeq uint64) (*streamDefect, error) {
 	switch {
 	case tail.NextSeq == 0:
 		return &streamDefect{rebuildCauseStreamMissing, tail.DamageReason}, nil
@@ -63,7 +68,7 @@ func (s *Shipper) findStreamDefect(ctx context.Context, tail stream.Tail, bounds
 	if f, err := s.compareWithOutbox(ctx, tail, bounds, tail.LastEntry); f != nil || err != nil {
 		return f, err
 	}
-	if f := truncatedStreamDefect(tail, bounds, s.nextSeq); f != nil {
+	if f := truncatedStreamDefect(tail, bounds, nextSeqAtTail); f != nil {
 		return f, nil
 	}
 	for _, seq := range append(bounds.NextSeqByPeer, suspectSeq) {
@@ -143,7 +148,7 @@ func (s *Shipper) outboxChecksum(ctx context.Context, bounds OutboxBounds, seq u
 	if seq == bounds.Head {
 		return bounds.HeadChecksum, true, nil
 	}
-	records, err := s.log.Outbox.ReadAfter(ctx, seq-1, 1)
+	records, err := s.readAfter(ctx, seq-1, 1)
 	if errors.Is(err, region.ErrTrimmed) || err == nil && len(records) == 0 {
 		return sum, false, nil
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -11,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Shipper publishes a region's log to its stream.
@@ -19,12 +21,15 @@ type Shipper struct {
 	commits            <-chan region.EncodedEntry
 	entryCheckRequests chan uint64
 	metrics            *metrics
+	loop               *watchdog.Loop
 	diskErasure        diskErasureState
 
 	// The remaining fields are accessed only by Run's goroutine.
 
 	log               Log
 	nextSeq           uint64        // next sequence to publish; 0 if unknown
+	streamVerified    bool          // the stream has matched the outbox, and only successful publishes have extended it since
+	missedCommits     bool          // publishDuring has left commits unpublished, so the outbox must be read again
 	nextSeqHighWater  uint64        // highest value of nextSeq so far
 	rebuildReason     *streamDefect // reason for the rebuild in progress, or nil
 	failedPublishSeq  uint64        // first entry of the last publish that failed
@@ -43,7 +48,7 @@ func New(cfg Config, commits <-chan region.EncodedEntry, reg prometheus.Register
 	if cap(commits) == 0 {
 		return nil, errors.New("shipper: the channel of commits must have a buffer")
 	}
-	return &Shipper{cfg: cfg.withDefaults(), commits: commits, entryCheckRequests: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
+	return &Shipper{cfg: cfg.withDefaults(), commits: commits, entryCheckRequests: make(chan uint64, 1), metrics: newMetrics(reg), loop: cfg.Watchdog.Loop(LoopName)}, nil
 }
 
 // CheckEntry asks the shipper to check entry seq, which a peer did not receive from the stream. It never blocks, and
@@ -61,6 +66,8 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 		return errors.New("shipper: Origin must be set")
 	}
 	s.log, s.nextSeq, s.nextSeqHighWater, s.publishFailures, s.consecutiveErrors, s.backoff = log, 0, 0, 0, 0, s.cfg.RetryMin
+	s.streamVerified = false
+	defer s.loop.Pause()
 	for len(s.commits) > 0 { // discard queued commits, which may belong to the previous epoch; current ones are in the outbox
 		<-s.commits
 	}
@@ -80,11 +87,13 @@ const failuresBeforeWarning = 4
 // backOff counts err, warns if errors persist, and sleeps for the current backoff.
 func (s *Shipper) backOff(ctx context.Context, err error) {
 	s.metrics.errors.Inc()
+	s.loop.End(err)
 	if s.consecutiveErrors++; s.consecutiveErrors == failuresBeforeWarning {
-		s.cfg.Logger.Warn("cannot ship the log; entries wait in the outbox", region.OriginAttr(s.log.Origin), "err", err)
+		s.cfg.Logger.Warn("the shipper keeps failing; entries that it cannot publish wait in the outbox", region.OriginAttr(s.log.Origin), "err", err)
 	}
-	poll.Sleep(ctx, s.backoff)
-	s.backoff = min(2*s.backoff, s.cfg.RetryMax)
+	pause := s.backoff
+	s.publishDuring(ctx, func() { poll.Sleep(ctx, pause) })
+	s.backoff = min(2*pause, s.cfg.RetryMax)
 }
 
 func (s *Shipper) resetBackoff() {
@@ -97,43 +106,61 @@ func (s *Shipper) resetBackoff() {
 // ship publishes the outbox's unpublished entries, and then each new commit, until the stream is due for another check.
 // It returns the sequence number of an entry that a peer failed to receive, or 0.
 func (s *Shipper) ship(ctx context.Context, suspectSeq uint64) (uint64, error) {
+	s.loop.Begin()
 	next, err := s.checkAndRepairStream(ctx, suspectSeq)
 	if err != nil {
 		return suspectSeq, err
 	}
 	s.log.StartedEmpty = false
 	s.setNextSeq(next) // the last publish may have succeeded in spite of its error
-	if next, err = s.publishOutboxBacklog(ctx, next); err != nil {
+	if err := s.publishOutboxBacklog(ctx); err != nil {
 		return 0, err
 	}
 	if err := s.log.Stream.ExposeToPeers(ctx); err != nil {
 		return 0, err
 	}
 	s.resetBackoff()
-	return s.publishCommits(ctx, next)
+	s.streamVerified = true
+	s.loop.End(nil)
+	return s.publishCommits(ctx, s.nextSeq)
 }
 
-// publishOutboxBacklog publishes all entries of the outbox, starting at the sequence number next.
-func (s *Shipper) publishOutboxBacklog(ctx context.Context, next uint64) (uint64, error) {
+// publishOutboxBacklog publishes all entries of the outbox, starting at s.nextSeq.
+func (s *Shipper) publishOutboxBacklog(ctx context.Context) error {
 	for {
-		records, err := s.log.Outbox.ReadAfter(ctx, next-1, maxBatchBytes)
-		if errors.Is(err, region.ErrTrimmed) {
-			if next, err = s.skipTrimmedEntries(ctx, next); err != nil {
-				return next, err
-			}
+		s.loop.Begin()
+		s.missedCommits = false
+		next := s.nextSeq
+		records, err := s.readAfter(ctx, next-1, maxBatchBytes)
+		switch trimmed := errors.Is(err, region.ErrTrimmed); {
+		case trimmed && next < s.nextSeq: // The entry was published from memory during the read.
 			continue
+		case trimmed:
+			s.streamVerified = false
+			_, err = s.skipTrimmedEntries(ctx, next)
+		case err != nil:
+			return fmt.Errorf("read the outbox after %d: %w", next-1, err)
+		case len(records) == 0 && !s.missedCommits:
+			return nil
+		default:
+			err = s.publishOutboxPage(ctx, records)
 		}
 		if err != nil {
-			return next, fmt.Errorf("read the outbox after %d: %w", next-1, err)
-		}
-		if len(records) == 0 {
-			return next, nil
-		}
-		s.metrics.outboxReads.Add(float64(len(records)))
-		if next, err = s.publish(ctx, next, records); err != nil {
-			return next, err
+			return err
 		}
 	}
+}
+
+// publishOutboxPage publishes those of records that were not published from memory while they were read.
+func (s *Shipper) publishOutboxPage(ctx context.Context, records []region.EncodedEntry) error {
+	records = slices.DeleteFunc(records, func(r region.EncodedEntry) bool { return r.Seq < s.nextSeq })
+	s.metrics.outboxReads.Add(float64(len(records)))
+	highWater := s.nextSeqHighWater
+	next, err := s.publish(ctx, s.nextSeq, records)
+	if next > highWater {
+		s.loop.End(nil)
+	}
+	return err
 }
 
 // publish appends records, whose first sequence is next, to the stream. It returns the next sequence to publish.
@@ -146,6 +173,7 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Enc
 			s.failedPublishSeq, s.publishFailures = next, 0
 		}
 		s.publishFailures++
+		s.streamVerified = false
 		return next, err
 	}
 	for _, r := range records {

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/snapshot"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Writer merges a snapshot into the region's state atomically: after an error, nothing has changed.
@@ -28,6 +29,7 @@ type Bootstrapper struct {
 	writer       Writer
 	client       *http.Client
 	metrics      *metrics
+	loop         *watchdog.Loop
 	loggedErrors map[string]string // last error logged for each donor; accessed only by Run
 
 	mu                          sync.Mutex
@@ -47,7 +49,7 @@ func New(cfg Config, tracker *position.Tracker, writer Writer) (*Bootstrapper, e
 	if cfg.RetryMin > cfg.RetryMax {
 		return nil, errors.New("bootstrap: RetryMin is longer than RetryMax")
 	}
-	s := &Bootstrapper{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loggedErrors: map[string]string{}}
+	s := &Bootstrapper{cfg: cfg, tracker: tracker, writer: writer, client: newClient(cfg), loop: cfg.Watchdog.Loop("bootstrap"), loggedErrors: map[string]string{}}
 	s.metrics = newMetrics(cfg.Registerer, s)
 	return s, nil
 }
@@ -72,6 +74,8 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 			wait = pause/2 + rand.N(pause)
 			pause = min(2*pause, s.cfg.RetryMax)
 			s.tryDonors(ctx, donors, wait)
+		} else {
+			s.loop.End(nil)
 		}
 		if !poll.Sleep(ctx, wait) {
 			return nil
@@ -83,7 +87,7 @@ func (s *Bootstrapper) Run(ctx context.Context) error {
 // donors fail, this region lets the others go first.
 func (s *Bootstrapper) tryDonors(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
-		err := s.fetchAndInstall(ctx, donor)
+		err := s.loop.Do(func() error { return s.fetchAndInstall(ctx, donor) })
 		s.finishAttempt(err)
 		if err == nil {
 			clear(s.loggedErrors)
@@ -130,18 +134,29 @@ func (s *Bootstrapper) fetchAndInstall(ctx context.Context, donor string) error 
 	return nil
 }
 
+// maxInstallPause is how long an installation may read nothing from the snapshot before it counts as stuck. Meanwhile the
+// writer may merge the region's own rows, or commit.
+const maxInstallPause = 15 * time.Minute
+
 // install passes the snapshot to the writer, and logs the progress until the writer returns.
 func (s *Bootstrapper) install(ctx context.Context, a *installAttempt) error {
+	defer s.loop.SuspendOthers()() // The writer does nothing else meanwhile.
+	s.loop.BeginLong(maxInstallPause)
 	joined := make(chan error, 1)
 	go func() { joined <- s.writer.InstallSnapshot(ctx, a.snapshot) }()
 	tick := time.NewTicker(s.cfg.ProgressLogInterval)
 	defer tick.Stop()
-	for {
+	for bytesRead := int64(0); ; {
 		select {
 		case err := <-joined:
 			return err
 		case <-tick.C:
 			s.cfg.Logger.Info("installing a snapshot: in progress", a.logAttrs()...)
+			if _, bytes := a.snapshot.Progress(); bytes > bytesRead {
+				bytesRead = bytes
+				s.loop.End(nil)
+				s.loop.BeginLong(maxInstallPause)
+			}
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Config configures a Bootstrapper. Region and Address must be set.
@@ -32,6 +33,8 @@ type Config struct {
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 	// Registerer registers the metrics. It may be nil.
 	Registerer prometheus.Registerer
+	// Watchdog may be nil.
+	Watchdog *watchdog.Watchdog
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Store persists the region's vote. The revision counts the saves, and is 0 if no vote is stored. See package store.
@@ -23,9 +24,10 @@ type Store interface {
 
 // Config identifies the voter.
 type Config struct {
-	Region    string       // name of the region, or region.Witness, which votes but never proposes or leads
-	ProcessID string       // unique id of this process, the same as in its reports
-	Logger    *slog.Logger // defaults to discarding the log
+	Region    string             // name of the region, or region.Witness, which votes but never proposes or leads
+	ProcessID string             // unique id of this process, the same as in its reports
+	Logger    *slog.Logger       // defaults to discarding the log
+	Watchdog  *watchdog.Watchdog // may be nil
 }
 
 // Election is one voter's Paxos acceptor and proposer. It also holds the terms in which this process leads. Create it
@@ -39,6 +41,7 @@ type Election struct {
 	// The following block of fields is accessed only by Run's goroutine.
 	voteRevision           int64                   // revision of the stored vote; 0 if the vote must be read from the store again
 	nextVoteSaveAt         time.Time               // earliest time for another attempt after a failed save
+	storeErr               error                   // why the vote could not be loaded or saved; kept until the next attempt is due
 	voteLost               bool                    // the database has no vote, or an outdated one
 	dbRollbacksHandled     uint64                  // how many restores of the database this process has handled, each by discarding its Paxos vote
 	ballot                 region.Ballot           // ballot that this process is running as a proposer; zero if there is none
@@ -98,11 +101,14 @@ const (
 
 // Run takes part in the election, driven by the peers' reports, until ctx is cancelled.
 func (c *Election) Run(ctx context.Context) error {
+	loop := c.cfg.Watchdog.Loop("election")
 	for ctx.Err() == nil {
 		v := &view{}
 		seen, begun := c.refreshView(v), time.Now()
 		if v.Local != nil {
+			loop.Begin()
 			c.step(ctx, v)
+			loop.End(c.storeErr)
 		}
 		changed, wait := seen.Changed(), busyStepInterval
 		if !c.changeInProgress() {
@@ -143,6 +149,9 @@ func (c *Election) idleTimeout(v *view) time.Duration {
 // step runs the Paxos acceptor, the proposer and the leader once on the view v, and publishes the resulting state to
 // the peers.
 func (c *Election) step(ctx context.Context, v *view) {
+	if !time.Now().Before(c.nextVoteSaveAt) {
+		c.storeErr = nil
+	}
 	c.updateEligibility(v)
 	if c.loadVote(ctx, v) {
 		v.vote = c.vote
@@ -175,6 +184,7 @@ func (c *Election) saveVote(ctx context.Context, next region.Vote) {
 	defer cancel()
 	if err := c.store.SaveVote(ctx, next, c.voteRevision); err != nil {
 		c.cfg.Logger.Debug("the vote cannot be saved", "err", err)
+		c.storeErr = err
 		c.voteRevision, c.nextVoteSaveAt = 0, time.Now().Add(voteSaveRetryDelay) // the outcome is unknown, so read the vote again
 		return
 	}

@@ -25,6 +25,7 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 	}
 	vote, revision, err := c.store.LoadVote(ctx)
 	if err != nil {
+		c.storeErr = err
 		return false
 	}
 	if c.voteLost = revision == 0 || v.peerSawLaterPromise(vote); c.voteLost {

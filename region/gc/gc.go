@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Store is the region's database. Its methods are documented in package store.
@@ -53,6 +54,8 @@ type Config struct {
 	// TextHistoryRetention is the minimum time for which removed characters are kept. For this long a client can edit the version
 	// of a text that it has read, even if others edit the text too. It defaults to 1m.
 	TextHistoryRetention time.Duration
+	// Watchdog may be nil.
+	Watchdog *watchdog.Watchdog
 	// Logger may be nil.
 	Logger *slog.Logger
 }
@@ -75,7 +78,7 @@ type Collector struct {
 func New(cfg Config) *Collector {
 	cfg.TextHistoryRetention = cmp.Or(cfg.TextHistoryRetention, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger)}
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger, cfg.Watchdog)}
 	c.heavilyEditedTexts.keys, c.expiredRecordJobs = map[string]bool{}, c.newExpiryJobs()
 	return c
 }
@@ -128,6 +131,3 @@ func (c *Collector) NotifyCommit(rows *state.Rows) {
 
 // Status returns the state of each job. It does not query the database.
 func (c *Collector) Status() []region.JobStatus { return c.scheduler.status() }
-
-// Problems reports the jobs that keep failing.
-func (c *Collector) Problems() []region.Problem { return c.scheduler.problems() }

@@ -48,6 +48,8 @@ func (j *logTrimJob) step(ctx context.Context) (Progress, error) {
 	if failure == nil {
 		j.firstRetained, j.localStateAtLastQuery = floors, view.Local()
 		j.Tracker.SetFirstRetained(floors)
+	} else {
+		j.localStateAtLastQuery = nil // The next step must retry, or it would report a success.
 	}
 	return p, errors.Join(err, failure)
 }

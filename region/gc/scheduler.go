@@ -6,13 +6,13 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 const (
@@ -23,9 +23,10 @@ const (
 	maxStepLockHold = 50 * time.Millisecond
 	// maxStepPause bounds the pause between two steps of a round.
 	maxStepPause = time.Second
-	// jobStallThreshold is how long a job must fail continuously before it is reported as a problem.
-	jobStallThreshold = 30 * time.Second
 )
+
+// LoopPrefix precedes the name of each job in the watchdog.
+const LoopPrefix = "gc/"
 
 // Job is one kind of background deletion. It runs periodically. Each run, called a round, calls Step until the result
 // no longer has HasMoreSteps set.
@@ -48,9 +49,8 @@ type Progress struct {
 	OldestGarbageAt time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor        string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	changedRows  int // how many rows or records the step has changed through the writer
-	collectable  schedule.Backlog
-	failingSince time.Time // the start of the current series of failures; zero if this step succeeded
+	changedRows int // how many rows or records the step has changed through the writer
+	collectable schedule.Backlog
 }
 
 // AddBacklogItem counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
@@ -64,14 +64,15 @@ func (p *Progress) AddBacklogItem(since time.Time) {
 // scheduler runs each job in a goroutine of its own, and keeps its last Progress.
 type scheduler struct {
 	logger   *slog.Logger
+	watchdog *watchdog.Watchdog
 	stepLock chan struct{} // a semaphore that lets one round start at a time; a slow step releases it after maxStepLockHold
 
 	mu           sync.Mutex
 	lastProgress map[string]Progress // the latest result of each job, by name
 }
 
-func newScheduler(logger *slog.Logger) scheduler {
-	return scheduler{logger: logger, stepLock: make(chan struct{}, 1), lastProgress: map[string]Progress{}}
+func newScheduler(logger *slog.Logger, w *watchdog.Watchdog) scheduler {
+	return scheduler{logger: logger, watchdog: w, stepLock: make(chan struct{}, 1), lastProgress: map[string]Progress{}}
 }
 
 // run runs jobs until ctx is cancelled and all steps have returned.
@@ -94,7 +95,10 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 // all jobs.
 func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 	var meter backlogMeter
+	loop := s.watchdog.Loop(LoopPrefix + job.Name)
+	defer loop.Pause() // A series of failures continues in the writer's next session.
 	for failed, inRound := false, false; ctx.Err() == nil; {
+		loop.BeginLong(job.Timeout)
 		p, took, err := s.runStep(ctx, job, inRound)
 		switch {
 		case ctx.Err() != nil:
@@ -109,6 +113,7 @@ func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 		}
 		isBehind := !failed && meter.update(ctx, job, time.Now().Add(-took), &p)
 		s.recordProgress(job.Name, p, err)
+		loop.End(err)
 		switch {
 		case failed:
 			poll.Sleep(ctx, min(job.Interval, maxStepPause))
@@ -145,7 +150,7 @@ func (s *scheduler) recordProgress(name string, p Progress, err error) {
 	defer s.mu.Unlock()
 	last := s.lastProgress[name]
 	if err != nil {
-		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error(), failingSince: cmp.Or(last.failingSince, time.Now())}
+		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error()}
 	}
 	if p.OldestGarbageAt.IsZero() && (err != nil || p.Backlog > 0 && (p.HasMoreSteps || p.WaitsFor != "")) {
 		p.OldestGarbageAt = cmp.Or(last.OldestGarbageAt, time.Now())
@@ -166,21 +171,4 @@ func (s *scheduler) status() []region.JobStatus {
 		jobs = append(jobs, job)
 	}
 	return jobs
-}
-
-func (s *scheduler) problems() []region.Problem {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.lastProgress)), func(name string) bool {
-		since := s.lastProgress[name].failingSince
-		return since.IsZero() || time.Since(since) < jobStallThreshold
-	})
-	if len(stalled) == 0 {
-		return nil
-	}
-	return []region.Problem{{
-		Kind:   "gc-stalled",
-		Detail: "garbage collection of " + strings.Join(stalled, ", ") + " keeps failing, and waits for " + s.lastProgress[stalled[0]].WaitsFor,
-		Remedy: "Remove the cause of the error in the region's database. Garbage collection then resumes by itself.",
-	}}
 }

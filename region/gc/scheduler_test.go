@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,10 +14,11 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 func startJobs(t *testing.T, jobs ...Job) *scheduler {
-	s := new(newScheduler(slog.New(slog.DiscardHandler)))
+	s := new(newScheduler(slog.New(slog.DiscardHandler), watchdog.New(0)))
 	go s.run(t.Context(), jobs)
 	return s
 }
@@ -84,10 +84,10 @@ func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
 			}
 			return Progress{}, nil
 		}})
-		for i, want := range []int{0, 1, 0} {
+		for i, want := range []bool{false, true, false} {
 			<-time.After(20 * time.Second)
-			if got := s.problems(); len(got) != want || want > 0 && !strings.HasSuffix(got[0].Detail, "permission denied") {
-				t.Errorf("after %d s the problems are %+v, want %d", 20*(i+1), got, want)
+			if got := s.watchdog.Status()[0]; got.Stuck != want || want && got.Error != "permission denied" {
+				t.Errorf("after %d s the job is %+v, want stuck = %t", 20*(i+1), got, want)
 			}
 		}
 	})

@@ -4120,6 +4120,17 @@ components:
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
+        warnings: {type: array, description: Risks that may be intended. They do not fail `pangea status`., items: {$ref: '#/components/schemas/StatusProblem'}}
+        loops: {type: array, items: {$ref: '#/components/schemas/Loop'}, description: The background loops. Older builds omit it.}
+    Loop:
+      type: object
+      additionalProperties: false
+      required: [name, stuck, no_progress_seconds]
+      properties:
+        name: {type: string, description: 'Such as `shipper`, `applier/eu` or `gc/logs`.'}
+        stuck: {type: boolean, description: Whether the loop hangs or keeps failing.}
+        no_progress_seconds: {type: number, description: 'For how long the current step has run, or all steps have failed.'}
+        error: {type: string, description: The error of the last step.}
     Recovery:
       type: object
       description: The state of the region's recovery. See docs/protocols.md.

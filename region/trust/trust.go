@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/internal/metric"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/watchdog"
 )
 
 // Config names a process's identity and the location of its credentials.
@@ -24,7 +25,8 @@ type Config struct {
 	Self       Identity // this process's identity; zero for a command-line tool, which has no certificate
 	Host       string   // host name by which clients reach this process
 	Registerer prometheus.Registerer
-	Logger     *slog.Logger // nil disables logging
+	Logger     *slog.Logger       // nil disables logging
+	Watchdog   *watchdog.Watchdog // may be nil
 }
 
 // ConfigFor derives the Config of the process with the identity self from the cluster's topology.
@@ -97,6 +99,7 @@ func (t *Trust) reloadPolicy() error {
 
 // WatchCredentialFiles reloads the credential files every second, until ctx is cancelled.
 func (t *Trust) WatchCredentialFiles(ctx context.Context) error {
+	loop := t.cfg.Watchdog.Loop("credentials")
 	var tick <-chan time.Time
 	if t.TLSEnabled() {
 		tick = time.Tick(time.Second)
@@ -106,7 +109,9 @@ func (t *Trust) WatchCredentialFiles(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick:
+			loop.Begin()
 			_ = t.reload() // Problems reports the error.
+			loop.End(nil)
 			t.logProblems()
 		}
 	}

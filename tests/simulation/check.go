@@ -52,6 +52,9 @@ func (w *World) checkAvailability() error {
 				return err
 			}
 		}
+		if err := w.checkNoStuckLoop(name); err != nil {
+			return err
+		}
 	}
 	return w.checkNoReservations()
 }

@@ -194,3 +194,6 @@ func (d *simStore) Close()                {}
 
 // Problems implements node.Store.
 func (d *simStore) Problems() []region.Problem { return nil }
+
+// CountAsyncStandbys implements node.Store.
+func (d *simStore) CountAsyncStandbys(context.Context) (int, error) { return 0, nil }

@@ -34,6 +34,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "postgres", Usage: "database `address`, a URL or keywords as libpq understands them (default: as in topology.yaml)"},
 			&cli.StringFlag{Name: "postgres-password-file", Usage: "`file` with the database's password, read for each connection (default: as the address, or PGPASSFILE, says)"},
 			&cli.IntFlag{Name: "postgres-connections", Value: store.DefaultConnections, Usage: "highest `number` of connections to the database; more read cold data faster"},
+			&cli.BoolFlag{Name: "allow-async-standbys", Usage: "do not warn if no standby of the database is synchronous; for standbys that are never promoted"},
 			&cli.StringFlag{Name: "cache-size", Value: "256MiB", Usage: "`size` of the cache of rows"},
 			&cli.StringFlag{Name: "clock", Usage: "source of timestamps: hlc, or wall to show the writes lost to clock skew (default: as in topology.yaml, or hlc)"},
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
@@ -108,6 +109,7 @@ func loadConfig(ctx context.Context, c *cli.Command, log *slog.Logger) (cfg node
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), RequirePeer: c.Bool("require-peer"), Logger: log,
 	}
+	cfg.AllowAsyncStandbys = c.Bool("allow-async-standbys")
 	if err := setLimits(&cfg, c.Int("postgres-connections"), c.String("cache-size")); err != nil {
 		return cfg, here, err
 	}

@@ -1,0 +1,77 @@
+package shipper_test
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/shipper"
+)
+
+// unreadableOutbox fails or hangs in one of its methods while it is down.
+type unreadableOutbox struct {
+	shipper.Outbox
+	inBounds, hangs bool
+	down, wasHit    atomic.Bool
+}
+
+func (o *unreadableOutbox) fault(ctx context.Context, applies bool) error {
+	if !applies || !o.down.Load() {
+		return nil
+	}
+	if o.wasHit.Store(true); !o.hangs {
+		return errFault
+	}
+	return poll.Until(ctx, time.Millisecond, func() (bool, error) { return !o.down.Load(), nil })
+}
+
+func (o *unreadableOutbox) Bounds(ctx context.Context) (shipper.OutboxBounds, error) {
+	if err := o.fault(ctx, o.inBounds); err != nil {
+		return shipper.OutboxBounds{}, err
+	}
+	return o.Outbox.Bounds(ctx)
+}
+
+func (o *unreadableOutbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	if err := o.fault(ctx, !o.inBounds); err != nil {
+		return nil, err
+	}
+	return o.Outbox.ReadAfter(ctx, seq, maxBytes)
+}
+
+func TestShipper_PublishesFromMemoryUpToAMissedCommit(t *testing.T) {
+	for name, away := range map[string]*unreadableOutbox{
+		"Bounds fails": {inBounds: true}, "Bounds hangs": {inBounds: true, hangs: true}, "ReadAfter fails": {}, "ReadAfter hangs": {hangs: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
+			away.Outbox = o
+			o.commit(10)
+			s := start(t, away, l, us)
+			awaitStream(t, l, o, 1, 10)
+			away.down.Store(true)
+			s.CheckEntry(0)
+			eventually(t, "a read of the outbox", away.wasHit.Load)
+			for _, r := range o.commit(10) {
+				s.commits <- r
+			}
+			awaitStream(t, l, o, 1, 20)
+
+			o.want(21)
+			s.commits <- o.commit(2)[1]
+			eventually(t, "the commit is received", func() bool { return len(s.commits) == 0 })
+			away.down.Store(false)
+			awaitStream(t, l, o, 1, 22)
+			s.stop()
+			if n := value(t, s.reg, "pangea_shipper_entries_total"); n != 22 {
+				t.Errorf("%v entries were published, want each of 22 once:\n%s", n, s.log)
+			}
+			if away.hangs && value(t, s.reg, "pangea_shipper_errors_total") > 0 {
+				t.Error("a slow read has caused an error")
+			}
+		})
+	}
+}
