@@ -28,7 +28,8 @@ restore. Nobody sells them until you have counted and released them.
 
   pangea stock                      what is frozen?
   pangea stock lamp chair
-  pangea stock release lamp 7       7 of the frozen lamps are really there`
+  pangea stock release lamp 7       7 of the frozen lamps are really there
+  pangea stock release --all        no sale was lost, so all frozen units are there`
 
 // StockCommand returns `pangea stock`.
 func StockCommand() *cli.Command {
@@ -42,7 +43,8 @@ func StockCommand() *cli.Command {
 				HideHelpCommand: true, Action: terminal.WithTopology(showStocks),
 			},
 			{
-				Name: "release", Usage: "put N of the frozen units on sale, and drop the other frozen ones", ArgsUsage: "KEY N",
+				Name: "release", Usage: "put N of the frozen units on sale, and drop the other frozen ones", ArgsUsage: "KEY N | --all",
+				Flags: []cli.Flag{&cli.BoolFlag{Name: "all", Usage: "put all frozen units of all stocks on sale; the units of any lost sale are then sold twice"}},
 				Description: "N is the frozen units less the sales that were lost, and may be 0. If you count the shelf instead,\n" +
 					"subtract the units that are sold or on sale. All regions must be reachable. A release cannot be undone.",
 				HideHelpCommand: true, Action: terminal.WithTopology(releaseStock),
@@ -60,6 +62,9 @@ func StockCommand() *cli.Command {
 }
 
 func releaseStock(ctx context.Context, c *cli.Command, topo *topology.Topology) error {
+	if c.Bool("all") {
+		return releaseAllStocks(ctx, c, topo)
+	}
 	key := c.Args().First()
 	n, err := strconv.ParseInt(c.Args().Get(1), 10, 64)
 	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxStockUnitsPerWrite {

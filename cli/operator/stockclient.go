@@ -90,17 +90,27 @@ func (s *stockClient) read(ctx context.Context, regions []string, key string) (s
 // been sold. On error it also returns the records found so far.
 func (s *stockClient) listFrozenStocks(ctx context.Context) ([]stockRow, error) {
 	found := map[string]stockRow{}
-	err := s.collectFrozenStocks(ctx, "", found)
-	for _, prefix := range slices.Sorted(maps.Keys(s.topo.Pins.Overlapping(""))) {
-		err = errors.Join(err, s.collectFrozenStocks(ctx, prefix, found))
-	}
+	err := s.visitFrozenStocks(ctx, func(page []stockRow) error {
+		for _, row := range page {
+			found[row.Key] = row
+		}
+		return nil
+	})
 	rows := slices.AppendSeq([]stockRow{}, maps.Values(found))
 	slices.SortFunc(rows, func(a, b stockRow) int { return cmp.Compare(a.Key, b.Key) })
 	return rows, err
 }
 
-// collectFrozenStocks adds to found each stock record under prefix that has units withheld from sale.
-func (s *stockClient) collectFrozenStocks(ctx context.Context, prefix string, found map[string]stockRow) error {
+// visitFrozenStocks calls visit with each page of the stocks that have frozen units. A pinned stock may appear twice.
+func (s *stockClient) visitFrozenStocks(ctx context.Context, visit func([]stockRow) error) error {
+	err := s.visitFrozenStocksUnder(ctx, "", visit)
+	for _, prefix := range slices.Sorted(maps.Keys(s.topo.Pins.Overlapping(""))) {
+		err = errors.Join(err, s.visitFrozenStocksUnder(ctx, prefix, visit))
+	}
+	return err
+}
+
+func (s *stockClient) visitFrozenStocksUnder(ctx context.Context, prefix string, visit func([]stockRow) error) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
 		regions := s.regionsForKey(prefix)
 		if home := s.regionsForKey(rest.After); len(home) == 1 {
@@ -111,10 +121,11 @@ func (s *stockClient) collectFrozenStocks(ctx context.Context, prefix string, fo
 		if err == nil {
 			err = json.Unmarshal(page.Items, &rows)
 		}
-		for _, row := range rows {
-			if row.ReportingRegion = page.Region; row.FrozenUnits > 0 {
-				found[row.Key] = row
-			}
+		for i := range rows {
+			rows[i].ReportingRegion = page.Region
+		}
+		if err == nil {
+			err = visit(slices.DeleteFunc(rows, func(r stockRow) bool { return r.FrozenUnits == 0 }))
 		}
 		if rest.After = page.NextCursor; err != nil || page.NextCursor == "" {
 			return err
@@ -153,6 +164,7 @@ func printStockTable(w io.Writer, rows []stockRow) {
 	t.Render()
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.FrozenUnits > 0 }) {
 		fmt.Fprintln(w, "Count how many of the frozen units are really there, and then: pangea stock release KEY N")
+		fmt.Fprintln(w, "If no sale was lost: pangea stock release --all")
 	}
 }
 

@@ -25,11 +25,12 @@ func Command(action cli.ActionFunc) *cli.Command {
 		Name:  "status",
 		Usage: "show whether each process is ready, and what an operator has to do",
 		Description: "Exits with 1 if a part does not serve, or is degraded. A part is degraded by a topology.yaml that differs or is\n" +
-			"invalid, a wrong clock, a bad certificate or file of tokens, and merges or garbage collection that are stalled.\n" +
+			"invalid, a wrong clock, a bad certificate or file of tokens, frozen stock, and background work that is stuck.\n" +
 			"Parts on other machines are asked at their addresses. They are also degraded if they cannot reach a region, are\n" +
 			"over 10 s behind it, or refuse claims of handles.",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready", HideDefault: true},
+			&cli.StringSliceFlag{Name: "ignore", Sources: cli.EnvVars("PANGEA_STATUS_IGNORE"), Usage: "show problems of this `KIND`, such as frozen-stock, but neither wait nor fail for them"},
 			program.JSONFlag(),
 		},
 		Action: action,
@@ -42,7 +43,7 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
 		processes, err = fetch(ctx)
-		return countProcessesInStates(processes, accepted...) == len(processes) || !time.Now().Before(until), err
+		return allAccepted(processes, accepted, c.StringSlice("ignore")) || !time.Now().Before(until), err
 	})
 	if processes == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
 		return err
@@ -50,7 +51,7 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 	err = program.PrintResult(c, processes, func(out io.Writer) { printStatusTable(out, processes) })
 	ready, degraded := countProcessesInStates(processes, Ready), countProcessesInStates(processes, Degraded)
 	switch {
-	case err != nil || countProcessesInStates(processes, accepted...) == len(processes):
+	case err != nil || allAccepted(processes, accepted, c.StringSlice("ignore")):
 		return err
 	case ready+degraded == len(processes):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
@@ -58,6 +59,14 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(processes))
 	}
 	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(processes))
+}
+
+// allAccepted reports whether each process is in an accepted state, or is degraded only by problems of the ignored kinds.
+func allAccepted(processes []Process, accepted []State, ignoredKinds []string) bool {
+	counts := func(p region.Problem) bool { return !slices.Contains(ignoredKinds, p.Kind) }
+	return !slices.ContainsFunc(processes, func(p Process) bool {
+		return !slices.Contains(accepted, p.State) && (p.State != Degraded || slices.ContainsFunc(p.Problems, counts))
+	})
 }
 
 func countProcessesInStates(processes []Process, states ...State) (n int) {
@@ -83,7 +92,16 @@ func printStatusTable(out io.Writer, processes []Process) {
 	printIndexes(out, processes)
 	printPacking(out, processes)
 	printDrains(out, processes)
+	printWarnings(out, processes)
 	printRemedies(out, processes)
+}
+
+func printWarnings(out io.Writer, processes []Process) {
+	for _, p := range processes {
+		for _, w := range p.Warnings {
+			fmt.Fprintf(out, "Warning: %s. %s\n", replaceControlChars(w.Detail), replaceControlChars(w.Remedy))
+		}
+	}
 }
 
 // printDrains names the drained regions, because a drain outlasts restarts and is easily forgotten.

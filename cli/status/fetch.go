@@ -38,6 +38,7 @@ func Fetch(ctx context.Context, topo *topology.Topology) []Process {
 	for i, p := range read {
 		if p != nil {
 			all[i].Indexes, all[i].Drained, all[i].Packing = p.Indexes, p.drainedRegions(), p.unfinishedPacking()
+			all[i].Warnings = p.Warnings
 			all[i].setProblems(append(p.selfReportedProblems(), byName.networkProblems(topo, p)...))
 		}
 	}
@@ -57,7 +58,7 @@ func (p *Process) AddReported(ctx context.Context, topo *topology.Topology) {
 		read, err := server.fetchStatus(ctx, trust.NewUnproxiedClient(topo))
 		if err == nil {
 			found, p.Indexes, p.Drained = read.selfReportedProblems(), read.Indexes, read.drainedRegions()
-			p.Packing = read.unfinishedPacking()
+			p.Packing, p.Warnings = read.unfinishedPacking(), read.Warnings
 		} else if _, reason := processStateFromError(err); p.State == Ready {
 			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.statusPath, reason)
 		}

@@ -14,6 +14,7 @@ type Process struct {
 	LogLocation string `json:"log"`              // path of the log file or, for a remote process, the command that prints its log
 
 	Problems []region.Problem     `json:"problems,omitempty"`
+	Warnings []region.Problem     `json:"warnings,omitempty"` // they do not affect State
 	Indexes  []region.IndexStatus `json:"indexes,omitempty"`
 	Packing  *region.JobStatus    `json:"packing,omitempty"` // set while a region packs its prefs, or waits to do so
 	Drained  []string             `json:"drained,omitempty"` // the regions that a router avoids because of `pangea drain`

@@ -24,6 +24,8 @@ func TestStock_RefusesWhatCannotBeMeant(t *testing.T) {
 		"release -- lamp -1":         "name a key, and how many",
 		"release lamp 1000000000001": "name a key, and how many",
 		"release lamp 0":             "nothing was released: us: ",
+		"release --all lamp":         "either --all, or a key",
+		"release --all":              "stopped after 0 stocks",
 		"freeze":                     "name one region: us",
 		"freeze mars":                `"mars"`,
 		"freeze us":                  `nothing was frozen: us: Post "127.0.0.1:`, // no scheme, as the world may have TLS
@@ -82,4 +84,17 @@ func releasesWithTrust(t *testing.T, root string) {
 	if err := json.Unmarshal([]byte(response), &found); err != nil || len(found) != 1 || found[0].Left != 8 || found[0].Frozen != 0 {
 		t.Errorf("got %s, %v", response, err)
 	}
+
+	says(t, root, "stock", "freeze", "eu")
+	soon(t, func() error {
+		var out strings.Builder
+		if err := run(t.Context(), &out, root, "status"); err == nil || !strings.Contains(out.String(), "pangea stock release --all") {
+			return fmt.Errorf("with frozen stock, status returns %v after\n%s", err, &out)
+		}
+		return nil
+	})
+	says(t, root, "status", "--wait", "1m", "--ignore", "frozen-stock")
+	soon(t, func() error { return has("stocks: 1)", "release", "--all") })
+	soon(t, func() error { return has(`"left": 8`, "shop/lamp", "--json") })
+	says(t, root, "status", "--wait", "1m")
 }
