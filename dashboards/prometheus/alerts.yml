@@ -165,6 +165,50 @@ groups:
         annotations:
           summary: "{{ $labels.region }} has failed to install a peer's snapshot {{ $value | humanize }} times."
           runbook: docs/runbook.md#pangeaseedfails
+      - alert: PangeaLoopStuck
+        expr: count by (region) (pangea_loop_stuck == 1)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Background work of {{ $labels.region }} hangs or keeps failing; pangea status names it."
+          runbook: docs/runbook.md#pangealoopstuck
+      - alert: PangeaStockFrozen
+        expr: pangea_stock_frozen_units > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.region }} knows of frozen stock, which no region sells until it is released."
+          runbook: docs/runbook.md#pangeastockfrozen
+      - alert: PangeaStandbysAsynchronous
+        expr: pangea_database_standbys_asynchronous > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No standby of the database of {{ $labels.region }} is synchronous, so a failover can lose writes."
+          runbook: docs/runbook.md#pangeastandbysasynchronous
+      - alert: PangeaWritesLost
+        # A process may count a loss before its first scrape, which increase() does not see.
+        expr: |
+          increase(pangea_writes_lost_total[1h]) > 0 and pangea_writes_lost_total > 0
+          or pangea_writes_lost_total > 0 and time() - process_start_time_seconds < 3600
+        labels: {severity: critical}
+        annotations:
+          summary: A failover or restore of the database of {{ $labels.region }} has lost acknowledged writes.
+          runbook: docs/runbook.md#pangeawriteslost
+      - alert: PangeaDatabaseReadOnly
+        expr: pangea_database_read_only > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The database of {{ $labels.region }} is read-only, and writes are refused."
+          runbook: docs/runbook.md#pangeadatabasereadonly
+      - alert: PangeaDatabaseRefusesConnections
+        expr: pangea_database_refuses_connections > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.region }} cannot open new connections to its database."
+          runbook: docs/runbook.md#pangeadatabaserefusesconnections
 
   - name: last
     rules:

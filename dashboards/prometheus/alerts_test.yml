@@ -407,3 +407,88 @@ tests:
             exp_annotations:
               summary: 'The region of eu has an invalid certificate or file of credentials.'
               runbook: docs/runbook.md#pangeacredentialsinvalid
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_loop_stuck{job="region",region="eu",loop="shipper"}', values: '1x40'}
+      - {series: 'pangea_loop_stuck{job="region",region="us",loop="shipper"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: PangeaLoopStuck, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaLoopStuck
+        exp_alerts:
+          - exp_labels: {severity: warning, region: eu}
+            exp_annotations:
+              summary: 'Background work of eu hangs or keeps failing; pangea status names it.'
+              runbook: docs/runbook.md#pangealoopstuck
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_stock_frozen_units{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_stock_frozen_units{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: PangeaStockFrozen, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaStockFrozen
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: eu}
+            exp_annotations:
+              summary: 'eu knows of frozen stock, which no region sells until it is released.'
+              runbook: docs/runbook.md#pangeastockfrozen
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_database_standbys_asynchronous{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_database_standbys_asynchronous{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: PangeaStandbysAsynchronous, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaStandbysAsynchronous
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: eu}
+            exp_annotations:
+              summary: 'No standby of the database of eu is synchronous, so a failover can lose writes.'
+              runbook: docs/runbook.md#pangeastandbysasynchronous
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_database_read_only{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_database_read_only{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: PangeaDatabaseReadOnly, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaDatabaseReadOnly
+        exp_alerts:
+          - exp_labels: {severity: critical, job: region, region: eu}
+            exp_annotations:
+              summary: 'The database of eu is read-only, and writes are refused.'
+              runbook: docs/runbook.md#pangeadatabasereadonly
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_database_refuses_connections{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_database_refuses_connections{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 45s, alertname: PangeaDatabaseRefusesConnections, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaDatabaseRefusesConnections
+        exp_alerts:
+          - exp_labels: {severity: critical, job: region, region: eu}
+            exp_annotations:
+              summary: 'eu cannot open new connections to its database.'
+              runbook: docs/runbook.md#pangeadatabaserefusesconnections
+  - interval: 1m
+    input_series:
+      - {series: 'pangea_writes_lost_total{job="region",region="eu"}', values: '0x3 52x80'}
+      - {series: 'pangea_writes_lost_total{job="region",region="ap"}', values: '_x4 7x80'}
+      - {series: 'process_start_time_seconds{job="region",region="ap"}', values: '_x4 230x80'}
+      - {series: 'pangea_writes_lost_total{job="region",region="us"}', values: '0x80'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: PangeaWritesLost, exp_alerts: []}
+      - {eval_time: 70m, alertname: PangeaWritesLost, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaWritesLost
+        exp_alerts:
+          - exp_labels: {severity: critical, job: region, region: eu}
+            exp_annotations:
+              summary: 'A failover or restore of the database of eu has lost acknowledged writes.'
+              runbook: docs/runbook.md#pangeawriteslost
+          - exp_labels: {severity: critical, job: region, region: ap}
+            exp_annotations:
+              summary: 'A failover or restore of the database of ap has lost acknowledged writes.'
+              runbook: docs/runbook.md#pangeawriteslost
