@@ -37,6 +37,7 @@ func cloneAsStandby(t *testing.T, w *regiontest.World) *postgres.Cluster {
 		exec.CommandContext(ctx, "cp", "-a", primary.Dir(), standby.Dir()).Run(),
 		write(standby, "standby.signal", ""),
 		write(standby, "postgresql.auto.conf", "primary_conninfo = '"+w.DSN("us")+"'\n"),
+		write(primary, "postgresql.auto.conf", "wal_keep_size = 1GB\n"), // for the standby, which starts later
 		primary.Start(ctx),
 		write(primary, "pg_hba.conf", "local all all trust\nlocal replication all trust\n"),
 	); err != nil {
