@@ -61,6 +61,7 @@ type Stream interface {
 	PublishReport(r region.Report) error
 	Size() int64
 	Dir() string
+	ID() string
 	Close() error
 }
 

@@ -46,6 +46,7 @@ type Node struct {
 	tracker               *position.Tracker
 	election              *election.Election
 	writer                *writer.Writer
+	lostWrites            *lostWrites
 	feed                  *feed.Feed
 	stream                Stream
 	relay                 *applier.Relay
@@ -122,6 +123,7 @@ func (n *Node) RunUntil(ctx, serving context.Context) error {
 		func(ctx context.Context) error { return n.frozenStock.Run(ctx, n.watchdog.Loop("frozen_stock")) },
 		n.monitor.run, n.runRetention, n.logProblems,
 		n.election.Run,
+		n.lostWrites.run,
 		n.runPeerLinks,
 		n.trust.WatchCredentialFiles,
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/applier"
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
@@ -76,11 +77,17 @@ func (n *Node) openWriter() {
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.CheckStream = n.cfg.Logger, n.registry, n.checkStreamForRollback
+	c.StreamID = func() string { return n.stream.ID() }
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{ReadLog: n.store.ReadLog, Positions: trackerAdapter{n.tracker}, HeartbeatInterval: n.cfg.FeedHeartbeatInterval, Registerer: n.registry})
-	c.PublishApplied = n.feed.Publish
 	n.frozenStock = &escrow.FrozenCounter{List: n.store.List, Accounts: n.escrowAccounts}
+	n.lostWrites = newLostWrites(n.tracker, n.cfg.Logger, n.registry)
+	c.PublishApplied = func(applied crdt.Vector, entries []*region.Entry) {
+		n.lostWrites.noteApplied(entries)
+		n.feed.Publish(applied, entries)
+	}
 	c.OnCommit = func(rows *state.Rows) {
+		n.lostWrites.noteRows(rows)
 		n.gc.NotifyCommit(rows)
 		n.frozenStock.NotifyCommit(rows)
 	}

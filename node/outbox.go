@@ -14,15 +14,16 @@ import (
 // the writer knows to be durable. A newer entry may already be visible in the database, but must not reach peers while
 // its write can still be reported to the client as failed (I1).
 func (n *Node) readLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	before := n.tracker.Local() // After a failover, the number of an entry that was not durable is used again.
 	records, err := n.store.ReadLog(ctx, log, from, maxBytes)
 	local := n.tracker.Local()
 	switch {
 	case err != nil || log.Region != n.cfg.Region:
 		return records, err
-	case local == nil:
+	case before == nil:
 		return nil, fmt.Errorf("%w: it is not open yet", region.ErrUnavailable)
 	case log == local.Origin:
-		records = slices.DeleteFunc(records, func(r region.EncodedEntry) bool { return r.Seq > local.Head.Seq })
+		records = slices.DeleteFunc(records, func(r region.EncodedEntry) bool { return r.Seq > min(before.Stored[log], local.Head.Seq) })
 	}
 	return records, nil
 }

@@ -17,7 +17,8 @@ const maxClockOffset = time.Second
 
 // problems returns the conditions of this region that last until an operator acts.
 func (n *Node) problems() []region.Problem {
-	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(), n.loopProblems(), n.frozenStock.Problems(), n.trust.Problems())
+	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(),
+		n.loopProblems(), n.frozenStock.Problems(), n.lostWrites.problems(), n.trust.Problems())
 }
 
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than

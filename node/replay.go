@@ -124,6 +124,7 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	case errors.Is(err, region.ErrFork), errors.Is(err, errNoPeerCanFillGap) && !awaited:
 		s.node.cfg.Logger.Error("entries of the previous stream cannot be stored",
 			region.OriginAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
+		s.node.lostWrites.noteDropped(run, errors.Is(err, region.ErrFork))
 		return nil
 	case err != nil:
 		return err

@@ -28,6 +28,9 @@ func (c *Election) loadVote(ctx context.Context, v *view) bool {
 		c.storeErr = err
 		return false
 	}
+	if revision > 0 && (vote.Promised.Compare(c.vote.Promised) < 0 || vote.Accepted.Compare(c.vote.Accepted) < 0) {
+		vote = c.vote // A promoted standby lacks a vote that this process has saved.
+	}
 	if c.voteLost = revision == 0 || v.peerSawLaterPromise(vote); c.voteLost {
 		c.discardVote()
 		if !c.recoverVote(v, &vote) {

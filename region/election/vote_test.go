@@ -1,6 +1,7 @@
 package election
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -110,5 +111,26 @@ func TestEnough_IsAllAtFirst(t *testing.T) {
 	v.World.Regions = []string{"ap", "us"} // eu was taken out of the file
 	if !v.isQuorum(first, most) {
 		t.Error("a region is waited for that is no longer in topology.yaml")
+	}
+}
+
+// outdatedStore has an empty vote, like a standby that lacks all later ones.
+type outdatedStore struct{ saved region.Vote }
+
+func (*outdatedStore) LoadVote(context.Context) (region.Vote, int64, error) {
+	return region.Vote{}, 1, nil
+}
+
+func (s *outdatedStore) SaveVote(_ context.Context, v region.Vote, _ int64) error {
+	s.saved = v
+	return nil
+}
+
+func TestLoadVote_KeepsAPromiseThatTheDatabaseLacks(t *testing.T) {
+	s, promise := &outdatedStore{}, region.Vote{Promised: region.Ballot{N: 7}}
+	c := New(Config{Region: "us"}, s, position.New("us", "us-1", time.Now))
+	c.vote = promise
+	if !c.loadVote(t.Context(), &view{HasAllOwnHandleWrites: true}) || s.saved != promise {
+		t.Errorf("saved %+v, want %+v", s.saved, promise)
 	}
 }

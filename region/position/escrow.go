@@ -2,6 +2,7 @@ package position
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -22,6 +23,19 @@ func (v View) EscrowAccounts() region.EscrowAccounts {
 		}
 	}
 	return t
+}
+
+// awaitsStockConfirmation reports whether the region should keep waiting for its peers' reports, because a write would
+// freeze its stock.
+func (v View) awaitsStockConfirmation() bool {
+	if v.local.StockAtRiskSince.IsZero() {
+		return false
+	}
+	awaited, timeout := v.peersYetToAcknowledge(), recovery.ReportingPeerConfirmationTimeout
+	if slices.ContainsFunc(awaited, func(name string) bool { return !v.isReporting(v.peer(name)) }) {
+		timeout = recovery.SilentPeerConfirmationTimeout
+	}
+	return len(awaited) > 0 && v.monotonicNow.Sub(v.local.StockAtRiskSince) < timeout
 }
 
 // RegionThatReleasesStock returns the only region that may put frozen stock (the units in abandoned escrow accounts) back on

@@ -32,6 +32,7 @@ type LocalState struct {
 	OwnLogState         recovery.State           // how far this region's own log has been checked for a rollback (I14)
 	InitialSyncDone     bool                     // whether the database has caught up once, and has shown no sign of a restore since
 	RollbackSuspicion   region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
+	StockAtRiskSince    time.Time                // since when a write without the peers' confirmation may freeze stock; zero if it would not
 }
 
 // BlockedEntry describes the oldest entry of a log that is stored but not applied.

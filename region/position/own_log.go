@@ -12,7 +12,7 @@ func (v View) PeerSurveyOfOwnLog() (s recovery.PeerSurvey) {
 	if v.local == nil {
 		return s
 	}
-	s.AllPeersAccountedFor, s.DoneWaiting = true, v.doneWaitingForPeers()
+	s.AllPeersAccountedFor, s.DoneWaiting = true, v.doneWaitingForPeers() && !v.awaitsStockConfirmation()
 	for _, p := range v.peers {
 		r := v.peerRecordOfOwnLog(p)
 		if !p.lastSeen.IsZero() {

@@ -18,7 +18,8 @@ func (v View) recoveryDataInput(event recovery.DataEvent) recovery.DataInput {
 	in := recovery.DataInput{
 		Event: event, Now: v.monotonicNow, OwnLogState: l.OwnLogState, Origin: l.Origin, RollbackSuspicion: l.RollbackSuspicion, DatabaseEmpty: v.databaseEmpty(), Gap: v.findLogGap(),
 		PeerMissing: v.registeredPeerMissing(), PeersYetToAcknowledge: v.peersYetToAcknowledge(), WhyLeaving: v.WhyLeaving(), WhyUnlistedByPeers: v.whyUnlistedByPeers(),
-		Alone: v.Alone(), AnyPeerResponds: slices.ContainsFunc(v.peers, func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }),
+		AwaitsStockConfirmation: v.awaitsStockConfirmation(),
+		Alone:                   v.Alone(), AnyPeerResponds: slices.ContainsFunc(v.peers, func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }),
 	}
 	if blocked := v.monotonicNow.Sub(v.lastWriterHeartbeat); blocked > ReportTimeout {
 		in.WhyWriterBlocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)

@@ -12,6 +12,13 @@ import (
 // PeerReportTimeout is how long a recovering region waits for a peer's report before it continues without that peer.
 const PeerReportTimeout = 5 * time.Second
 
+// These replace PeerReportTimeout if continuing without a peer would freeze the region's stock. A peer whose reports
+// arrive is healthy, and may only need time to find this process at a new address.
+const (
+	SilentPeerConfirmationTimeout    = 10 * time.Second
+	ReportingPeerConfirmationTimeout = 45 * time.Second
+)
+
 // snapshotBackoff is how long a region that could not get a snapshot lets other regions install theirs first.
 const snapshotBackoff = 30 * time.Second
 
@@ -119,6 +126,8 @@ func (d *DataMachine) catchUp(in DataInput) (State, string) {
 	switch {
 	case d.catchUpTarget == nil && d.AwaitsPeers(in.PeersYetToAcknowledge, in.Now):
 		return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.PeersYetToAcknowledge, ", ")
+	case d.catchUpTarget == nil && in.AwaitsStockConfirmation:
+		return AwaitingPeers, "to keep its stock on sale, the region waits for a report from " + strings.Join(in.PeersYetToAcknowledge, ", ")
 	case d.RequirePeer && d.beganEmpty && !in.AnyPeerResponds:
 		d.catchUpTarget = nil
 		return AwaitingPeers, "the database began empty, and no peer is reachable; only a region without --require-peer starts a new world alone"

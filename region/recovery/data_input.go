@@ -42,6 +42,8 @@ type DataInput struct {
 	AnyPeerResponds       bool     // A reachable peer has responded to the latest request for status reports.
 	PeersYetToAcknowledge []string // the peers that have not responded to the latest request for status reports
 	Gap                   LogGap
+	// AwaitsStockConfirmation is true while the wait for those peers is extended, because a write would freeze stock.
+	AwaitsStockConfirmation bool
 
 	// Each of these strings explains one condition that keeps the region from serving, and is empty if the condition
 	// does not hold. Only the event CheckReadiness uses them and the functions below.

@@ -30,9 +30,14 @@ type LogMachine struct {
 	// Invariant: Rollback.Reason is set exactly if State.RollbackDetected().
 	Rollback Rollback
 
-	// verifiedSessions lists the database sessions that are known to continue the verified log. A commit by any other session
-	// means that another process has used the database, and the log must be verified again.
-	verifiedSessions []uuid.UUID
+	// ownSessions lists the last session that made a durable commit, and the later ones that found all its commits. If
+	// the database names any other as its last writer, it is an older copy, or another process has used it.
+	ownSessions []uuid.UUID
+	// keepsStateOnReconnect is true from the verification of the log until another process may have taken over.
+	keepsStateOnReconnect bool
+	// checkedFlags holds the flags of the previous session, if this process has checked them and has made every commit
+	// since. Otherwise it is nil, and the stream must confirm the stored flags.
+	checkedFlags *PersistedFlags
 	// progressAtLastSessionClose holds the database's epoch and commit count when the previous session closed. A lower count after
 	// reconnecting reveals a rollback.
 	progressAtLastSessionClose CommitPosition
@@ -49,18 +54,17 @@ func (l LogMachine) Step(in LogInput) (LogMachine, WriterActions) {
 		l.openSession(in)
 		a.StoreRollbackSuspicion = l.State.RollbackDetected()
 	case SessionClosed:
-		if !l.State.RollbackDetected() {
-			l.progressAtLastSessionClose = in.Progress
-		}
+		l.closeSession(in)
 	case Tick, WriteWaiting:
 		a = l.checkForRollback(in)
+		a.StoreStreamID = in.StoredStreamID != in.StreamID
 	case Appending:
 		a = newEpochIfSyncStateChanged(in)
 	case EpochBegun:
-		l.becomeVerified(in.Session)
+		l.becomeVerified()
 	case WriterPaused:
 		if l.State == Verified {
-			l.State, l.verifiedSessions = Verifying, nil
+			l.State, l.keepsStateOnReconnect = Verifying, false
 		}
 	case RollbackHinted:
 		if l.State == Verified {
@@ -77,38 +81,12 @@ func (l LogMachine) Step(in LogInput) (LogMachine, WriterActions) {
 	return l, a
 }
 
-// openSession handles a new database connection. The state is kept only if the database is the same, has lost no
-// commits, and was written by no other process.
-//
-// Lost commits force a new epoch even if no peer or stream has them. The shipper may still publish the lost entries
-// from memory, and the commits may have included votes or sales.
-func (l *LogMachine) openSession(in LogInput) {
-	regressed := in.Progress.CommitCount < l.progressAtLastSessionClose.CommitCount
-	if slices.Contains(l.verifiedSessions, in.LastWriterSession) && in.Rollback.Reason == "" && !regressed {
-		l.verifiedSessions = append(slices.Clip(l.verifiedSessions), in.Session)
-		return
-	}
-	l.State, l.RollbackSuspicion, l.Rollback, l.verifiedSessions = StreamNotChecked, max(l.RollbackSuspicion, in.StoredFlags.Suspicion), in.Rollback, nil
-	if regressed {
-		l.commitCountDropReason = fmt.Sprintf("the database has %d commits, and had %d", in.Progress.CommitCount, l.progressAtLastSessionClose.CommitCount)
-	}
-	if l.commitCountDropReason != "" {
-		l.recordRollback(Rollback{l.progressAtLastSessionClose.Epoch, l.commitCountDropReason})
-	}
-	if l.Rollback.Reason != "" {
-		l.State, l.RollbackSuspicion = Restored, region.SuspectRollback
-	}
-}
-
 // checkForRollback checks for a database rollback by comparing the database with the region's stream and the peers' status
 // reports. It runs even after the log was verified, because a sign of a rollback may arrive late.
 func (l *LogMachine) checkForRollback(in LogInput) WriterActions {
 	alreadyDetected := l.State.RollbackDetected()
 	if l.State.StreamUnchecked() {
-		// Restoring a backup also restores outdated flags. So after a restart, trust the stored flags only if the
-		// region's stream agrees with the database.
-		in.StoredFlags.EscrowVerified = in.StoredFlags.EscrowVerified && in.Stream.MatchesDatabase
-		in.StoredFlags.Synced = in.StoredFlags.Synced && (in.Stream.MatchesDatabase || in.Stream.HoldsEarlierEpoch)
+		in.StoredFlags = l.trustedFlags(in)
 		l.State = Verifying
 		l.recordRollback(in.Stream.Rollback)
 	}
@@ -130,20 +108,25 @@ func (l *LogMachine) checkForRollback(in LogInput) WriterActions {
 
 // verifyWithPeers marks the region's log as verified once all peers confirm that they store no more of it than the
 // database. If a write is waiting and some peer has not confirmed in time, it requests a new epoch instead.
+//
+// A moved database needs the report of one peer, because another process may have sold stock on the previous server.
 func (l *LogMachine) verifyWithPeers(in LogInput) (a WriterActions) {
 	reused := slices.ContainsFunc(in.Peers.Records, func(r PeerRecord) bool { return r.EpochReused })
+	acknowledged := slices.ContainsFunc(in.Peers.Records, func(r PeerRecord) bool { return r.AcknowledgesThisProcess })
 	confirmed := in.Peers.AllPeersAccountedFor && !reused && !in.Rejoined()
 	a.Flags = PersistedFlags{EscrowVerified: !in.RegionLeaving && (in.StoredFlags.EscrowVerified || confirmed), Synced: nextSyncedFlag(in)}
 	a.MarkEpochUnsynced = !in.CaughtUp && !a.Flags.Synced
+	a.AdoptDatabase = in.MoveReason != "" && (acknowledged || confirmed)
 	switch {
 	case l.State == Verified:
 	case confirmed:
-		l.becomeVerified(in.LastWriterSession, in.Session)
+		l.becomeVerified()
 	case in.Peers.DoneWaiting && in.Rejoined():
 		a.NewEpochReason = "the region has left the world, and was added again"
 	case in.Peers.DoneWaiting && in.Event == WriteWaiting:
 		a.NewEpochReason = "not every peer could confirm that the database is the newest copy"
-		if !slices.ContainsFunc(in.Peers.Records, func(r PeerRecord) bool { return r.AcknowledgesThisProcess }) {
+		if !acknowledged {
+			a.Flags.EscrowVerified = a.Flags.EscrowVerified && in.MoveReason == ""
 			l.RollbackSuspicion = max(l.RollbackSuspicion, region.SuspectUnconfirmedLogs)
 		}
 	}
@@ -171,8 +154,8 @@ func newEpochIfSyncStateChanged(in LogInput) WriterActions {
 	return a
 }
 
-func (l *LogMachine) becomeVerified(sessions ...uuid.UUID) {
-	l.State, l.Rollback.Reason, l.commitCountDropReason, l.verifiedSessions = Verified, "", "", sessions
+func (l *LogMachine) becomeVerified() {
+	l.State, l.Rollback.Reason, l.commitCountDropReason, l.keepsStateOnReconnect = Verified, "", "", true
 }
 
 // recordRollback merges another sign of a rollback into the recorded one. It keeps the highest epoch and the first reason.

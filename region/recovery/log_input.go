@@ -39,7 +39,12 @@ type LogInput struct {
 	CaughtUp      bool // whether the region has caught up with its peers since the database was opened
 	DiskFull      bool
 
-	// Rollback is a newly found sign of a database rollback, if any, such as a changed database identity.
+	// StreamID identifies this process's stream, and StoredStreamID the one with which the database was last used.
+	// Releases before 0.5 stored none.
+	StreamID, StoredStreamID string
+	// MoveReason says how the database's identity differs from the stored one, as after a failover, or is "".
+	MoveReason string
+	// Rollback is a newly found sign of a database rollback, if any.
 	Rollback Rollback
 	// Stream is the result of comparing the region's stream with the database. It must be set for the events Tick and
 	// WriteWaiting while State.StreamUnchecked is true.
@@ -132,6 +137,10 @@ type WriterActions struct {
 	StoreRollbackSuspicion bool
 	// Flags holds the recovery flags to store in the database before any other goroutine learns of the new state.
 	Flags PersistedFlags
+	// StoreStreamID makes the writer record in the database that it is now used with this process's stream.
+	StoreStreamID bool
+	// AdoptDatabase makes the writer store the identity of a moved database, so that later sessions accept it.
+	AdoptDatabase bool
 	// NewEpochReason is the reason to end the log and begin a new epoch, or "" if the log continues.
 	NewEpochReason string
 	// MarkEpochUnsynced marks the new epoch as begun before the region had caught up with its peers. Writes in such an epoch

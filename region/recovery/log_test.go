@@ -37,8 +37,9 @@ func logInputs() (all []recovery.LogInput) {
 		rollback := func(i int) recovery.Rollback { return map[bool]recovery.Rollback{true: {Reason: "detected"}}[has(i)] }
 		in := recovery.LogInput{
 			Rollback: rollback(0), RegionLeaving: has(1), WasRemoved: has(2), CaughtUp: has(3), UnsyncedEpoch: has(4),
-			Stream: recovery.StreamCheck{Rollback: rollback(4), MatchesDatabase: has(5), HoldsEarlierEpoch: has(6)},
-			Peers:  recovery.PeerSurvey{AllPeersAccountedFor: has(7), DoneWaiting: has(8), Records: []recovery.PeerRecord{{AcknowledgesThisProcess: has(9), EpochReused: has(10)}}},
+			MoveReason: map[bool]string{true: "moved"}[has(3) != has(4)],
+			Stream:     recovery.StreamCheck{Rollback: rollback(4), MatchesDatabase: has(5), HoldsEarlierEpoch: has(6)},
+			Peers:      recovery.PeerSurvey{AllPeersAccountedFor: has(7), DoneWaiting: has(8), Records: []recovery.PeerRecord{{AcknowledgesThisProcess: has(9), EpochReused: has(10)}}},
 		}
 		for in.Event = recovery.SessionOpened; in.Event <= recovery.RegionRemoved; in.Event++ {
 			if in.Event == recovery.SessionOpened {
@@ -64,6 +65,8 @@ func violation(before, after process, in recovery.LogInput, a recovery.WriterAct
 		return "I14: the log is verified without every peer"
 	case verifies && detected && (to != recovery.RolledBack || after.stored != recovery.PersistedFlags{Suspicion: region.SuspectRollback}):
 		return "I14: a rollback is ignored, or not stored"
+	case a.AdoptDatabase && (detected || !confirmed && !in.Peers.Records[0].AcknowledgesThisProcess):
+		return "I18: a moved database is adopted after a rollback, or without a peer"
 	case to.RollbackDetected() != (after.log.Rollback.Reason != ""):
 		return "the state and the reason of a rollback disagree"
 	case after.stored.EscrowVerified && !confirmed && (!before.stored.EscrowVerified || verifies && from.StreamUnchecked() && !in.Stream.MatchesDatabase):
@@ -130,10 +133,10 @@ func TestLog_IsSafeInEveryReachableState(t *testing.T) {
 func TestLog_AReconnectionKeepsOnlyAnUntouchedDatabaseVerified(t *testing.T) {
 	own, other := uuid.UUID{1}, uuid.UUID{2}
 	verified, _ := process{}.step(recovery.LogInput{Event: recovery.EpochBegun, Session: own})
-	verified, _ = verified.step(recovery.LogInput{Event: recovery.SessionClosed, Progress: recovery.CommitPosition{Epoch: 7, CommitCount: 10}})
-	reopen := func(p process, lastWriter uuid.UUID, commits int64, moved string) process {
+	verified, _ = verified.step(recovery.LogInput{Event: recovery.SessionClosed, Session: own, Progress: recovery.CommitPosition{Epoch: 7, CommitCount: 10}})
+	reopen := func(p process, lastWriter uuid.UUID, commits int64, reason string) process {
 		p, _ = p.step(recovery.LogInput{
-			Event: recovery.SessionOpened, LastWriterSession: lastWriter, Progress: recovery.CommitPosition{CommitCount: commits}, Rollback: recovery.Rollback{Reason: moved},
+			Event: recovery.SessionOpened, LastWriterSession: lastWriter, Progress: recovery.CommitPosition{CommitCount: commits}, Rollback: recovery.Rollback{Reason: reason},
 		})
 		return p
 	}
@@ -145,7 +148,7 @@ func TestLog_AReconnectionKeepsOnlyAnUntouchedDatabaseVerified(t *testing.T) {
 		"untouched":                     {reopen(verified, own, 11, ""), "verified 0"},
 		"written by another process":    {reopen(verified, other, 11, ""), "unchecked 0"},
 		"after a pause":                 {reopen(paused, own, 11, ""), "unchecked 0"},
-		"moved":                         {reopen(verified, own, 11, "moved"), "restored 0"},
+		"marked":                        {reopen(verified, own, 11, "marked"), "restored 0"},
 		"older":                         {reopen(verified, own, 9, ""), "restored 7"},
 		"older, and committed to since": {reopen(reopen(verified, own, 9, ""), own, 11, ""), "restored 7"},
 	} {

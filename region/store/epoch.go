@@ -4,62 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/region"
 )
-
-// databaseIdentityExprs are SQL expressions that identify a database, most precise first. The first one that the server
-// permits is used. The identity changes when a dump is restored, a standby is promoted or a template is copied. It does
-// not change when the cluster's files are copied.
-var databaseIdentityExprs = []string{
-	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objectIDsExpr,
-	"(select system_identifier from pg_control_system()) || '//' || " + objectIDsExpr,
-	"'//' || " + objectIDsExpr,
-}
-
-const objectIDsExpr = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
-
-// rolledBackDatabaseMarker replaces the stored database identity when a rollback is detected. It matches no real
-// database, so the rollback is detected again after a restart.
-const rolledBackDatabaseMarker = "x/x/x/x"
-
-// checkDatabaseIdentity detects whether the database was replaced, for example by a restored dump. It compares the database's
-// identity with the identity stored when the region's current log began, and records any mismatch in the session.
-func (w *Session) checkDatabaseIdentity(ctx context.Context) (err error) {
-	var was, is string
-	for _, w.databaseIdentitySQL = range databaseIdentityExprs {
-		if err = w.conn.QueryRow(ctx, "select identity, "+w.databaseIdentitySQL+" from log_head").Scan(&was, &is); !isFunctionUnavailable(err) {
-			break
-		}
-	}
-	switch {
-	case err == nil && was == "":
-		_, err = w.conn.Exec(ctx, "update log_head set identity = $1", is)
-	case err == nil && was == rolledBackDatabaseMarker:
-		w.databaseMismatchReason = "the database is marked as an older copy"
-	case err == nil && !sameDatabase(was, is):
-		w.databaseMismatchReason = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
-	}
-	return wrapUnavailable("identify the database", err)
-}
-
-// sameDatabase reports whether two identities match. It ignores components that are empty in either, because a server's
-// permissions may change over time.
-func sameDatabase(was, is string) bool {
-	a, b := strings.Split(was, "/"), strings.Split(is, "/")
-	for i := range min(len(a), len(b)) {
-		if a[i] != b[i] && a[i] != "" && b[i] != "" {
-			return false
-		}
-	}
-	return true
-}
-
-// DatabaseMismatchReason returns why the database appears to have been replaced or restored, or "" if it does not.
-func (w *Session) DatabaseMismatchReason() string { return w.databaseMismatchReason }
 
 // RollbackSuspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
 func (w *Session) RollbackSuspicion() region.RollbackSuspicion { return w.rollbackSuspicion }
@@ -79,7 +28,9 @@ func (w *Session) SetRollbackSuspicion(ctx context.Context, d region.RollbackSus
 	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
 		return err
 	}
-	w.rollbackSuspicion = d
+	if w.rollbackSuspicion = d; d == region.SuspectRollback {
+		w.store.savedVoteRevision.Store(0)
+	}
 	return nil
 }
 
@@ -111,14 +62,15 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, suspicion region
 	}
 	maps.Copy(w.positions, ended)
 	w.publishDurableLogHead(next)
-	w.databaseMismatchReason, w.rollbackSuspicion, w.escrowAccount = "", suspicion, account
+	w.databaseMismatchReason, w.databaseMoved, w.rollbackSuspicion, w.escrowAccount = "", false, suspicion, account
 	return w.advanceConflictIDSequence(ctx)
 }
 
 // advanceConflictIDSequence keeps conflict IDs unique after a restore. Each epoch of the region's log has its own range of
-// IDs, and the Postgres sequence is raised to the start of the current range.
+// IDs, and the Postgres sequence is raised to the start of the current range. It is also raised above the stored IDs,
+// because logical replication does not copy sequences.
 func (w *Session) advanceConflictIDSequence(ctx context.Context) error {
-	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
-		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflictNumber(w.head.Origin.Epoch))
+	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', greatest($1, used), used >= $1) from (select coalesce(max(id), -1) as used from conflicts) stored
+		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < greatest($1, used)`, region.FirstConflictNumber(w.head.Origin.Epoch))
 	return wrapUnavailable("number the conflicts", err)
 }

@@ -123,3 +123,16 @@ func wantFloors(t *testing.T, s *store.Store, want string) {
 		t.Errorf("floors are %s, %v; want %s", floors, err, want)
 	}
 }
+
+// Logical replication copies the conflicts, but not the sequence of their IDs.
+func TestConflictIDs_ContinueInALogicalCopy(t *testing.T) {
+	dsn := database(t)
+	_, session := openAt(t, dsn, 4)
+	session.Close()
+	exec(t, dsn, `insert into conflicts (id, class, key, reason, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
+		overriding system value values (nextval('conflicts_id_seq') + 9, 'profile', 'a', 'concurrent', 1, 'us', 1, 1, 2, 'eu', 1, 1)`)
+	openAt(t, dsn, 4)
+	if step := number(t, dsn, "select nextval('conflicts_id_seq') - max(id) from conflicts"); step != 1 {
+		t.Errorf("the next ID is %d above the last one, want 1", step)
+	}
+}

@@ -17,6 +17,9 @@ const upsertEscrowAccount = `insert into till (epoch, opened, sure) select epoch
 // loadEscrowAccount reads which escrow account the region sells inventory from. If none is stored for the current
 // epoch, it uses that epoch's default account, with an unverified balance.
 func (w *Session) loadEscrowAccount(ctx context.Context) error {
+	if err := w.conn.QueryRow(ctx, "select exists (select from stock)").Scan(&w.hadStockAtOpen); err != nil {
+		return wrapUnavailable("look for stock", err)
+	}
 	w.escrowAccount = region.EscrowAccount{Name: w.head.Origin}
 	err := w.conn.QueryRow(ctx, "select opened, sure from till where epoch = $1", w.head.Origin.Epoch).Scan(&w.escrowAccount.Name.Epoch, &w.escrowAccount.BalanceVerified)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -27,6 +30,9 @@ func (w *Session) loadEscrowAccount(ctx context.Context) error {
 
 // EscrowAccount returns the account from which this region sells stock.
 func (w *Session) EscrowAccount() region.EscrowAccount { return w.escrowAccount }
+
+// HadStockAtOpen reports whether the database had any stock when the session opened.
+func (w *Session) HadStockAtOpen() bool { return w.hadStockAtOpen }
 
 // SetEscrowVerified stores whether the database is known to hold every sale from its escrow account. It returns
 // region.ErrFenced if another process has written.

@@ -22,7 +22,8 @@ create table log_head (
     cycle    bigint   not null,             -- the number of the writer's commits
     writer   uuid     not null,             -- the session of the last commit
     identity text     not null default '',  -- of the database, which a restore changes (I14)
-    doubt    smallint not null default 0    -- a region.RollbackSuspicion
+    doubt    smallint not null default 0,   -- a region.RollbackSuspicion
+    stream   text     not null default ''   -- the ID of the only stream that can confirm this database (I18)
 ) with (fillfactor = 10);
 insert into schema_version select 0 where not exists (select from schema_version);
 alter table schema_version replica identity full;

@@ -50,6 +50,9 @@ type Session struct {
 	previousSessionID      uuid.UUID // ID of the session that committed last before this one opened
 	databaseIdentitySQL    string    // SQL expression that identifies the database, using only functions that this server permits
 	databaseMismatchReason string    // why the database appears to have been replaced, or ""
+	databaseMoved          bool      // whether a changed identity is the only such reason
+	streamID               string
+	hadStockAtOpen         bool
 	rollbackSuspicion      region.RollbackSuspicion
 	escrowAccount          region.EscrowAccount
 	syncedWithPeers        bool

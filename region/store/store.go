@@ -74,6 +74,8 @@ type Store struct {
 
 	packing packingState
 
+	savedVoteRevision atomic.Int64 // revision of the last vote that this process has saved; 0 after its deletion
+
 	mayHaveDeletions atomic.Bool // whether the database may have applied a deletion or expiry
 	// partitionGeneration is incremented to invalidate all cached information about the log partitions.
 	partitionGeneration   atomic.Int64

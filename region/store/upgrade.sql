@@ -11,6 +11,7 @@ begin
         ('counter', 'ended',           'text'),
         ('handle',  'reserved',        'text collate "C"'),
         ('ledger',  'lost',            'bigint not null default 0'),
+        ('log_head', 'stream',         'text not null default '''''),
         ('peer',    'format',          'smallint'),
         ('peer',    'format_reported', 'timestamptz')
     ) columns(relation, name, definition) loop

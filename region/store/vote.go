@@ -23,7 +23,7 @@ func (s *Store) LoadVote(ctx context.Context) (v region.Vote, revision int64, er
 // SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
 // unknown: read the vote and save it again before reporting it to any peer.
 func (s *Store) SaveVote(ctx context.Context, v region.Vote, revision int64) error {
-	return wrapUnavailable("save the vote", pgx.BeginFunc(ctx, s.owner.Votes, func(tx pgx.Tx) error {
+	err := pgx.BeginFunc(ctx, s.owner.Votes, func(tx pgx.Tx) error {
 		sql := "update vote set cycle = cycle + 1, vote = $2 where cycle = $1"
 		if revision == 0 {
 			sql = "insert into vote (cycle, vote) values ($1::bigint + 1, $2) on conflict do nothing"
@@ -38,5 +38,9 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, revision int64) err
 			_, err = tx.Exec(ctx, raiseSchemaVersion, electionSchemaVersion)
 		}
 		return err
-	}))
+	})
+	if err == nil {
+		s.savedVoteRevision.Store(revision + 1)
+	}
+	return wrapUnavailable("save the vote", err)
 }

@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -28,5 +29,27 @@ func TestVote_OfAnOlderBuild(t *testing.T) {
 	s, _ := openAt(t, dsn, 4)
 	if vote, revision, err := s.LoadVote(t.Context()); err != nil || revision != 1 || vote.Assignment != nil {
 		t.Errorf("read %+v, revision %d, %v", vote, revision, err)
+	}
+}
+
+// A moved database that lacks the last vote is an older copy, although it has all commits of the writer (I10).
+func TestVote_IsMissingInAMovedDatabase(t *testing.T) {
+	dsn := database(t)
+	s, session := openAt(t, dsn, 4)
+	for revision := range int64(2) {
+		if err := s.SaveVote(t.Context(), region.Vote{}, revision); err != nil {
+			t.Fatal(err)
+		}
+	}
+	session.Close()
+	for i, change := range []string{"update log_head set identity = 'another'", "update vote set cycle = 1"} {
+		exec(t, dsn, change)
+		session, err := s.AcquireWriterSession(t.Context(), 15*time.Second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if session.Close(); session.DatabaseMoved() != (i == 0) || session.DatabaseMismatchReason() == "" {
+			t.Errorf("after %s: moved is %t, because %q", change, session.DatabaseMoved(), session.DatabaseMismatchReason())
+		}
 	}
 }

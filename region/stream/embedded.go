@@ -43,6 +43,7 @@ func Serve(cfg Config) (*Server, error) {
 	if s.dirLockFile, err = lockDir(cfg.StoreDir); err != nil {
 		return nil, err
 	}
+	s.dirID = directoryID(s.dir)
 	if err := s.start(opts, newLogger(cfg.Logger)); err != nil {
 		_ = s.Close()
 		return nil, fmt.Errorf("start NATS for %s on %s: %w", cfg.Region, cfg.ListenAddress, err)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/google/uuid"
 )
 
 // lockDir locks dir for this process until the returned file is closed. nats-server does not detect a second server in
@@ -26,4 +28,19 @@ func lockDir(dir string) (*os.File, error) {
 	}
 	_ = f.Close()
 	return nil, fmt.Errorf("%s is used by another process: stop it first (%w)", dir, err)
+}
+
+// directoryID returns the random ID of a locked directory, and creates it if necessary. If the ID cannot be saved, as
+// on a full disk, the directory counts as a new one at the next start too.
+func directoryID(dir string) string {
+	file := filepath.Join(dir, "id")
+	if id, err := os.ReadFile(file); err == nil && uuid.Validate(string(id)) == nil {
+		return string(id)
+	}
+	id := uuid.NewString()
+	if f, err := os.OpenFile(file, os.O_CREATE|os.O_WRONLY|os.O_TRUNC|os.O_SYNC, 0o600); err == nil {
+		_, _ = f.WriteString(id)
+		_ = f.Close()
+	}
+	return id
 }

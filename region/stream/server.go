@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -36,6 +37,7 @@ type Server struct {
 	auth           *authenticator // nil without TLS
 	dirLockFile    *os.File
 	dir            string // the server's data directory
+	dirID          string
 	streamDir      string // directory of the stream's files
 }
 
@@ -83,6 +85,9 @@ func (s *Server) PublishReport(r region.Report) error {
 
 // Dir is the directory of an embedded server, "" for a cluster.
 func (s *Server) Dir() string { return s.dir }
+
+// ID identifies where the stream is stored. All processes that use one directory, or one name in a cluster, have the same ID.
+func (s *Server) ID() string { return cmp.Or(s.dirID, s.names.streamName()) }
 
 // Size returns the size of the stream in bytes, or 0 if the server does not respond.
 func (s *Server) Size() int64 {

@@ -84,6 +84,7 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 	if missingDeps[head.Origin] > head.Seq || w.highestStoredEpoch() > head.Origin.Epoch {
 		w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
 	}
+	w.updateStockRisk()
 	state := w.ownLogRecovery.State
 	w.tracker.RecordCommit(&position.LocalState{
 		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
@@ -91,6 +92,7 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.SyncedWithPeers() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.MaxAppliedFormat,
 		MayDelayReport:      len(newlyStored) > 0 && !slices.ContainsFunc(newlyStored, func(e *region.Entry) bool { return !e.NoClientWaiting }),
+		StockAtRiskSince:    w.stockAtRiskSince,
 		LastEntryNeedingAck: w.lastEntryNeedingAck,
 	})
 }

@@ -49,6 +49,8 @@ type Config struct {
 	// the database's current log, and head is the end of that log. It is called once for each database that is opened.
 	// The default finds no rollback.
 	CheckStream func(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck
+	// StreamID returns the ID of the stream that CheckStream reads. It may be nil.
+	StreamID func() string
 	// IgnoreDeps disables causal ordering (I6). A peer's entry then waits only for the entries that added the values
 	// which it removes or replaces.
 	IgnoreDeps bool
@@ -83,6 +85,9 @@ func (c Config) withDefaults() Config {
 		c.CheckStream = func(context.Context, crdt.Origin, region.LogHead) recovery.StreamCheck {
 			return recovery.StreamCheck{MatchesDatabase: true}
 		}
+	}
+	if c.StreamID == nil {
+		c.StreamID = func() string { return "" }
 	}
 	if c.PublishApplied == nil {
 		c.PublishApplied = func(crdt.Vector, []*region.Entry) {}

@@ -159,7 +159,9 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 	for name, put := range map[string]string{
 		"older files":                         older,
 		"older files with all of its entries": "update log_head set cycle = cycle - 1",
-		"a dump":                              "update log_head set identity = 'another'",
+		"a dump":                              "update log_head set identity = 'another', cycle = cycle - 1",
+		"a copy that another process has written": "update log_head set identity = 'another', writer = gen_random_uuid()",
+		"a copy that an operator has marked":      "update log_head set identity = 'x/x/x/x'",
 		"older files, and the first attempt to record that fails": `
 			update log_head set cycle = cycle - 1;
 			create sequence attempts;

@@ -3,6 +3,7 @@ package writer
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
@@ -19,6 +20,19 @@ func (w *Writer) markEscrowAccountInUse(written ...*region.Entry) {
 	ready, _ := w.tracker.Ready()
 	if ready || slices.ContainsFunc(written, changesStock) {
 		w.escrowAccountInUse = account
+	}
+}
+
+// updateStockRisk records since when the region's stock depends on the peers' confirmation of the log.
+func (w *Writer) updateStockRisk() {
+	s := w.session
+	undecided := !w.mayAppend() && !w.ownLogRecovery.State.RollbackDetected()
+	atRisk := undecided && s.HadStockAtOpen() && (!s.EscrowAccount().BalanceVerified || s.DatabaseMoved() || s.StreamID() != w.cfg.StreamID())
+	switch {
+	case !atRisk:
+		w.stockAtRiskSince = time.Time{}
+	case w.stockAtRiskSince.IsZero():
+		w.stockAtRiskSince = time.Now()
 	}
 }
 

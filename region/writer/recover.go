@@ -16,12 +16,18 @@ import (
 // recoveryInput returns the input of the recovery state machine for an event in session s.
 func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
 	head, members := s.Head(), s.Membership().Regions
-	return recovery.LogInput{
+	in := recovery.LogInput{
 		Event: event, StoredFlags: storedRecoveryFlags(s), Session: s.ID(), LastWriterSession: s.PreviousSessionID(),
 		Progress: recovery.CommitPosition{Epoch: head.Origin.Epoch, CommitCount: head.CommitCount}, UnsyncedEpoch: head.Origin.Unsynced(),
 		RegionLeaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
-		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), Rollback: recovery.Rollback{Reason: s.DatabaseMismatchReason()},
+		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), StreamID: w.cfg.StreamID(), StoredStreamID: s.StreamID(),
 	}
+	if s.DatabaseMoved() {
+		in.MoveReason = s.DatabaseMismatchReason()
+	} else {
+		in.Rollback.Reason = s.DatabaseMismatchReason()
+	}
+	return in
 }
 
 func storedRecoveryFlags(s Session) recovery.PersistedFlags {
@@ -79,12 +85,30 @@ func (w *Writer) enterRecoveryState(ctx context.Context, next recovery.LogMachin
 	if err := storeFlagIfChanged(ctx, w.session.SetSyncedWithPeers, stored.Synced, a.Flags.Synced); err != nil {
 		return err
 	}
-	changed := next.State != w.ownLogRecovery.State || stored.Synced != w.session.SyncedWithPeers()
+	if err := w.storeIdentities(ctx, a); err != nil {
+		return err
+	}
+	changed := next.State != w.ownLogRecovery.State || a.AdoptDatabase || stored.Synced != w.session.SyncedWithPeers()
 	w.ownLogRecovery = next
 	if changed {
 		w.publishState()
 	}
 	return nil
+}
+
+// storeIdentities stores the ID of a new stream and the identity of a moved database. It must run after the flags are
+// stored, because the next process trusts them if both match.
+func (w *Writer) storeIdentities(ctx context.Context, a recovery.WriterActions) error {
+	if a.StoreStreamID {
+		if err := w.session.SetStreamID(ctx, w.cfg.StreamID()); err != nil {
+			return err
+		}
+	}
+	if !a.AdoptDatabase {
+		return nil
+	}
+	w.cfg.Logger.Info("the database has moved, and has every commit of this process", "change", w.session.DatabaseMismatchReason())
+	return w.session.AdoptDatabase(ctx)
 }
 
 // storeFlagIfChanged calls set if value differs from stored. A flag may safely stay false, so failing to set it to true

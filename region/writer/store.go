@@ -37,6 +37,11 @@ type Session interface {
 	ID() uuid.UUID
 	PreviousSessionID() uuid.UUID
 	DatabaseMismatchReason() string
+	DatabaseMoved() bool
+	AdoptDatabase(ctx context.Context) error
+	StreamID() string
+	SetStreamID(ctx context.Context, id string) error
+	HadStockAtOpen() bool
 	RollbackSuspicion() region.RollbackSuspicion
 	Membership() region.World
 	PinnedPrefixes() region.Pins

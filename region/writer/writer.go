@@ -48,6 +48,7 @@ type Writer struct {
 	load                  loadMeter
 	ownLogRecovery        recovery.LogMachine
 	escrowAccountInUse    crdt.Origin                   // the latest escrow account that this database has used; stock in an unused account reveals a rollback
+	stockAtRiskSince      time.Time                     // see position.LocalState.StockAtRiskSince
 	hadSession            bool                          // whether this process has opened a session before
 	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
 	entryDepsByRegion     map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors

@@ -24,6 +24,8 @@ func commands() map[string]func(w *World, words []string) {
 		"restore":   (*World).restoreBackup,    // restores a region's backup; arguments: REGION database|dump|machine
 		"stall":     (*World).stallStorage,     // blocks writes to a database or a stream; arguments: REGION|stream-REGION DURATION
 		"sever":     (*World).cutDatabaseConns, // cuts the connections to a region's database; argument: REGION
+		"failover":  (*World).failOverDatabase, // promotes a synchronous standby of a region's database; argument: REGION
+		"promote":   (*World).promoteStandby,   // like "failover", but no stock may freeze
 		"fill":      func(w *World, words []string) { w.setDiskFull(words[0], true) },
 		"empty":     func(w *World, words []string) { w.setDiskFull(words[0], false) },
 		// "when REGION EVENT [of REGION] COMMAND" defers a command until an event occurs in a region. EVENT is commits,

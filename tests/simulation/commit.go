@@ -110,18 +110,40 @@ func (s *writerSession) BeginEpoch(ctx context.Context, epoch uint32, suspicion 
 	})
 	if err == nil {
 		maps.Copy(s.logPositions, ended)
-		s.identityMismatch, s.rollbackSuspicion, s.escrowAccount = "", suspicion, escrowAccount
+		s.identityMismatch, s.moved, s.rollbackSuspicion, s.escrowAccount = "", false, suspicion, escrowAccount
 		s.advanceLogHead(next)
 	}
 	return err
 }
+
+// AdoptDatabase implements writer.Session.
+func (s *writerSession) AdoptDatabase(ctx context.Context) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.databaseInstanceID = s.store.instanceID; return s.checkFence(t) })
+	if err == nil {
+		s.identityMismatch, s.moved = "", false
+	}
+	return err
+}
+
+// SetStreamID implements writer.Session.
+func (s *writerSession) SetStreamID(ctx context.Context, id string) error {
+	err := s.runTransaction(ctx, nil, func(t *tables) error { t.streamID = id; return s.checkFence(t) })
+	if err == nil {
+		s.streamID = id
+	}
+	return err
+}
+
+// rolledBackInstanceID marks the tables as rolled back. No database has this ID.
+const rolledBackInstanceID = -1
 
 // SetRollbackSuspicion implements writer.Session.
 func (s *writerSession) SetRollbackSuspicion(ctx context.Context, suspicion region.RollbackSuspicion) error {
 	err := s.runTransaction(ctx, nil, func(t *tables) error {
 		t.rollbackSuspicion = suspicion
 		if suspicion == region.SuspectRollback {
-			t.vote, t.voteVersion, t.databaseInstanceID, t.appliedBeforeRollback = region.Vote{}, 0, -1, nil
+			t.vote, t.voteVersion, t.databaseInstanceID, t.appliedBeforeRollback = region.Vote{}, 0, rolledBackInstanceID, nil
+			s.store.savedVoteVersion = 0
 		}
 		for name, p := range t.peers {
 			p.HoldsLogRetention = p.HoldsLogRetention || suspicion == region.SuspectRollback

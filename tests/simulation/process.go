@@ -233,6 +233,7 @@ func (p *process) subscribe(reader *peerConnection, conn context.Context) {
 // Size, Dir and Close implement node.Stream.
 
 func (s streamServer) Size() int64  { return 0 }
+func (s streamServer) ID() string   { return s.machine.name }
 func (s streamServer) Dir() string  { return "" }
 func (s streamServer) Close() error { return nil }
 

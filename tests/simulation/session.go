@@ -28,6 +28,8 @@ type writerSession struct {
 	logPositions       map[crdt.Origin]region.LogProgress
 	lastWriter         uuid.UUID
 	identityMismatch   string
+	moved, hadStock    bool
+	streamID           string
 	rollbackSuspicion  region.RollbackSuspicion
 	escrowAccount      region.EscrowAccount
 	syncedWithPeer     bool
@@ -89,6 +91,11 @@ func (s *writerSession) loadOrCreateTables() {
 	s.stableUnsyncedLogs, s.store.publishedIndexes = t.stableUnsyncedLogs, t.indexes
 	if t.databaseInstanceID != d.instanceID {
 		s.identityMismatch = fmt.Sprintf("the log was begun in database %d and this is %d", t.databaseInstanceID, d.instanceID)
+		s.moved = t.databaseInstanceID != rolledBackInstanceID && t.voteVersion >= s.store.savedVoteVersion
+	}
+	s.streamID = t.streamID
+	for row := range t.rows {
+		s.hadStock = s.hadStock || row.Class == region.Stock
 	}
 }
 
@@ -197,6 +204,9 @@ func (s *writerSession) ID() uuid.UUID                                 { return 
 func (s *writerSession) PreviousSessionID() uuid.UUID                  { return s.lastWriter }
 func (s *writerSession) DatabaseMismatchReason() string                { return s.identityMismatch }
 func (s *writerSession) RollbackSuspicion() region.RollbackSuspicion   { return s.rollbackSuspicion }
+func (s *writerSession) DatabaseMoved() bool                           { return s.moved }
+func (s *writerSession) StreamID() string                              { return s.streamID }
+func (s *writerSession) HadStockAtOpen() bool                          { return s.hadStock }
 func (s *writerSession) Membership() region.World                      { return s.world }
 func (s *writerSession) Head() store.LogHead                           { return s.logHead }
 func (s *writerSession) Positions() map[crdt.Origin]region.LogProgress { return s.logPositions }

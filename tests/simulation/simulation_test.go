@@ -38,7 +38,7 @@ func TestSimulation_KeepsEveryPromise(t *testing.T) {
 // schedule that broke a promise once. PANGEA_DRAW keeps to one kind. In each seventh schedule people are
 // erased too, and in all with PANGEA_ERASE. Each third one has a shop, and all with PANGEA_SELL. Each tenth one instead has a region
 // that is away for long, or a world of one region. Beyond the fixed seeds about a quarter have probes, and all with PANGEA_PROBE.
-// The same holds for indexes and PANGEA_INDEX.
+// The same holds for indexes and PANGEA_INDEX. Databases fail over in each eighth schedule, and in all with PANGEA_FAILOVER.
 func draw(t *testing.T, seed uint64) []simulation.Step {
 	switch cmp.Or(os.Getenv("PANGEA_DRAW"), [20]string{9: "away", 19: "alone"}[seed%20]) {
 	case "away":
@@ -49,6 +49,9 @@ func draw(t *testing.T, seed uint64) []simulation.Step {
 	steps := drawKind(t, seed)
 	if seed/6%3 == 1 || os.Getenv("PANGEA_SELL") != "" {
 		steps = simulation.WithStockSales(seed, steps)
+	}
+	if seed%8 == 3 || os.Getenv("PANGEA_FAILOVER") != "" {
+		steps = simulation.WithDatabaseFailovers(seed, steps)
 	}
 	if seed%7 == 1 || os.Getenv("PANGEA_ERASE") != "" {
 		steps = simulation.WithErasures(seed, steps)

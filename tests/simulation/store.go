@@ -23,6 +23,7 @@ type simStore struct {
 
 	processKilled               bool // whether the process was killed; database.mu guards this field and those below
 	numSessionsWithReadsEnabled int
+	savedVoteVersion            int64
 	lastVisibleCommit           visibleCommit
 	publishedIndexes            index.Catalog
 }

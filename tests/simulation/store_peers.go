@@ -70,7 +70,7 @@ func (d *simStore) SaveVote(ctx context.Context, v region.Vote, revision int64) 
 			if t.voteVersion != revision {
 				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
 			}
-			t.vote, t.voteVersion = v, revision+1
+			t.vote, t.voteVersion, d.savedVoteVersion = v, revision+1, revision+1
 			return nil
 		})
 	}()

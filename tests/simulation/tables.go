@@ -24,6 +24,7 @@ type tables struct {
 	logHead               store.LogHead
 	lastWriterID          uuid.UUID // the session that committed last
 	databaseInstanceID    int       // the database instance on which the log began; differs from the running instance after a dump is restored
+	streamID              string
 	rollbackSuspicion     region.RollbackSuspicion
 	escrowAccount         region.EscrowAccount // the account that holds the region's share of stock; zero until it is first stored
 	syncedWithPeer        bool

@@ -33,6 +33,9 @@ func MutateSchedule(seed uint64, from []Step) []Step {
 		if words[0] == "must" { // a mutation may make a required request fail, so make it an ordinary request
 			words = append([]string{"ask", "must"}, words[1:]...)
 		}
+		if i := slices.Index(words, "promote"); i >= 0 { // together with other faults, a promotion may freeze stock
+			words[i] = "failover"
+		}
 		steps = append(steps, Step{now, words})
 		if s.At > 0 && random.IntN(6*similarity) == 0 {
 			other := extra[random.IntN(len(extra))]

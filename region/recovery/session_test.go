@@ -1,0 +1,73 @@
+package recovery_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/pangea-db/pangea/region/recovery"
+)
+
+func (p process) after(in recovery.LogInput) process {
+	p, _ = p.step(in)
+	return p
+}
+
+// openMoved opens a session on a database with another identity.
+func (p process) openMoved(session, lastWriter byte, commits int64) process {
+	return p.after(recovery.LogInput{
+		Event: recovery.SessionOpened, Session: uuid.UUID{session}, LastWriterSession: uuid.UUID{lastWriter}, Progress: recovery.CommitPosition{CommitCount: commits}, MoveReason: "moved",
+	})
+}
+
+func (p process) close(session byte, commits int64) process {
+	return p.after(recovery.LogInput{Event: recovery.SessionClosed, Session: uuid.UUID{session}, Progress: recovery.CommitPosition{CommitCount: commits}})
+}
+
+func TestLog_AMovedDatabaseKeepsItsStockOnlyIfItIsComplete(t *testing.T) {
+	started := process{stored: recovery.PersistedFlags{EscrowVerified: true}}
+	running := started.after(recovery.LogInput{Event: recovery.EpochBegun})
+	closed := running.close(1, 10)
+	lostFlag := process{running.after(recovery.LogInput{Event: recovery.RegionRemoved}).close(1, 10).log, started.stored}
+	rolledBack := running.after(recovery.LogInput{Event: recovery.Tick, Rollback: recovery.Rollback{Reason: "detected"}})
+	none := recovery.PeerSurvey{DoneWaiting: true}
+	one := recovery.PeerSurvey{DoneWaiting: true, Records: []recovery.PeerRecord{{AcknowledgesThisProcess: true}}}
+	all := recovery.PeerSurvey{DoneWaiting: true, Records: one.Records, AllPeersAccountedFor: true}
+	const continues, frozen = "verified true true", "rolled-back false false"
+	for name, c := range map[string]struct {
+		process
+		peers recovery.PeerSurvey
+		want  string
+	}{
+		"complete":                      {closed.openMoved(2, 1, 10), all, continues},
+		"with a commit in doubt":        {closed.openMoved(2, 1, 11), all, continues},
+		"after a pause":                 {running.after(recovery.LogInput{Event: recovery.WriterPaused}).close(1, 10).openMoved(2, 1, 10), all, continues},
+		"with a half-open session":      {closed.openMoved(2, 1, 10).openMoved(3, 2, 11), all, continues},
+		"without a half-open session":   {closed.openMoved(2, 1, 10).openMoved(3, 1, 10), all, continues},
+		"twice, and a peer is away":     {closed.openMoved(2, 1, 10).close(2, 11).openMoved(3, 2, 11), one, "verifying true true"},
+		"all peers are away":            {closed.openMoved(2, 1, 10), none, "verifying false false"},
+		"without a cleared flag":        {lostFlag.openMoved(2, 1, 10), one, "verifying false true"},
+		"older":                         {closed.openMoved(2, 1, 9), all, frozen},
+		"older, then half open":         {closed.openMoved(2, 1, 9).openMoved(3, 2, 10), all, frozen},
+		"a fork of equal length":        {closed.openMoved(2, 1, 10).close(2, 11).openMoved(3, 1, 11), all, frozen},
+		"written by another process":    {closed.openMoved(2, 9, 12), all, frozen},
+		"a new process, then half open": {started.openMoved(2, 1, 10).openMoved(3, 2, 11), all, frozen},
+		"without a rollback's mark":     {rolledBack.close(1, 10).openMoved(2, 1, 10), all, frozen},
+	} {
+		p, a := c.step(recovery.LogInput{Event: recovery.WriteWaiting, MoveReason: "moved", Peers: c.peers})
+		if got := fmt.Sprintf("%s %t %t", p.log.State, p.stored.EscrowVerified, a.AdoptDatabase); got != c.want {
+			t.Errorf("%s: state, verified escrow and adoption are %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestLog_OnlyTheLastStreamConfirmsTheDatabase(t *testing.T) {
+	opened := process{stored: recovery.PersistedFlags{EscrowVerified: true, Synced: true}}.after(recovery.LogInput{Event: recovery.SessionOpened})
+	for stored, want := range map[string]bool{"own": true, "": true, "other": false} {
+		p, a := opened.step(recovery.LogInput{Event: recovery.Tick, StreamID: "own", StoredStreamID: stored, Stream: recovery.StreamCheck{MatchesDatabase: true}})
+		if p.stored != (recovery.PersistedFlags{EscrowVerified: want, Synced: want}) || a.StoreStreamID != (stored != "own") {
+			t.Errorf("the database names the stream %q, and the actions are %+v", stored, a)
+		}
+	}
+}
