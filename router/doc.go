@@ -77,6 +77,7 @@
 //	region refuses the connection  next region, at once
 //	region responds not-ready      next region, at once
 //	region is shutting down        next region, at once, as in a drain
+//	region cannot merge            next region, at once, as in a drain (stale.go)
 //	region is an empty replacement not used until it has caught up with a peer (empty.go)
 //	region is too old for a write  next region, at once; if there is none, a 503 that names the region
 //	region does not respond        next region after two failed checks: two to three seconds, or more

@@ -38,8 +38,11 @@ func (w *regionTable) setDrained(name string, on bool) *refusal {
 		return &refusal{404, "no-region", fmt.Sprintf("There is no region %.20q: the regions are %s.", name, strings.Join(w.names(), ", "))}
 	}
 	others := slices.Concat(w.regions[:i], w.regions[i+1:])
-	if on && !slices.ContainsFunc(others, func(r *region) bool { return r.ready && !w.drainedRegions[r.name] }) {
-		return &refusal{409, "last-region", "No other region can take the clients of " + name + ": each is drained or not ready. Let one of them serve first."}
+	takesClients := func(r *region) bool {
+		return r.ready && !w.drainedRegions[r.name] && (!r.isStale() || w.regions[i].isStale())
+	}
+	if on && !slices.ContainsFunc(others, takesClients) {
+		return &refusal{409, "last-region", "No other region can take the clients of " + name + ": each is drained, stale or not ready. Let one of them serve first."}
 	}
 	if w.drainedRegions[name] != on {
 		w.drainedRegions[name] = on

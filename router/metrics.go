@@ -15,6 +15,7 @@ const (
 	rerouteFailback       = "failback"   // a nearer region is ready again
 	rerouteAborted        = "called_off" // the newly chosen region did not catch up in time with what clients had already read
 	rerouteForDrain       = "drain"      // the current region was drained
+	rerouteFromStale      = "stale"      // the current region cannot merge its peers' writes
 	rerouteToCloserRegion = "closer"     // health checks show that another region responds faster
 	rerouteAfterOutage    = "regained"   // a region became ready after a period in which none was
 	rerouteAtStartup      = "start"      // the first choice of a region after startup
@@ -29,6 +30,8 @@ func rerouteReason(from, to int, previous candidateRegion) string {
 		return rerouteAborted
 	case previous.drained:
 		return rerouteForDrain
+	case previous.stale:
+		return rerouteFromStale
 	case to < from:
 		return rerouteFailback
 	}
@@ -67,7 +70,7 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 		reroutesByReason: map[string]prometheus.Counter{},
 	}
 	moves := metric.CounterVec(reg, "pangea_router_moves_total", "Moves of all clients to another region, or to none.", "kind")
-	for _, kind := range []string{rerouteFailover, rerouteFailback, rerouteAborted, rerouteForDrain, rerouteToCloserRegion, rerouteAfterOutage, rerouteAtStartup} {
+	for _, kind := range []string{rerouteFailover, rerouteFailback, rerouteAborted, rerouteForDrain, rerouteFromStale, rerouteToCloserRegion, rerouteAfterOutage, rerouteAtStartup} {
 		m.reroutesByReason[kind] = moves.WithLabelValues(kind)
 	}
 	repeats := metric.CounterVec(reg, "pangea_router_repeats_total", "Requests sent to another region, by how the attempt before ended.", "reason")

@@ -11,12 +11,13 @@ import (
 type candidateRegion struct {
 	ready         bool
 	avoidedForLag bool // the region is temporarily avoided because of replication lag
+	stale         bool // the region cannot merge its peers' writes
 	drained       bool
 	effectiveRTT  time.Duration // the round-trip time to the region: configured or measured, depending on the Policy
 }
 
 // chooseRegion returns the index of the nearest ready region that has not been tried, or -1. Drained regions rank below
-// all normal ones, and regions with recent replication lag rank last.
+// all normal ones, stale regions below those, and regions with recent replication lag rank last.
 func chooseRegion(regions []candidateRegion, tried []int) int {
 	best := -1
 	for i, r := range regions {
@@ -37,6 +38,10 @@ func (v candidateRegion) betterThan(than candidateRegion) bool {
 func (v candidateRegion) rank() int {
 	switch {
 	case v.avoidedForLag:
+		return 4
+	case v.stale && v.drained:
+		return 3
+	case v.stale:
 		return 2
 	case v.drained:
 		return 1

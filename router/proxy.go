@@ -156,6 +156,9 @@ func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 	case outcomeNotCaughtUp:
 		r.table.abortReroute(a.destination)
 	case outcomeConnBroken, outcomeUnavailable:
+		if a.refusedAsStale() {
+			r.table.recordStaleness(a.index, true, time.Now())
+		}
 		r.checkers[a.index].checkNow()
 	}
 }

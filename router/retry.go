@@ -26,6 +26,9 @@ func (f *proxyRequest) tryRegions() *response {
 		if !f.beginWrite(&t) {
 			return best
 		}
+		if t.stale && f.needsOwnRegion() {
+			t.minVector = nil // The region cannot catch up, and its pinned records do not depend on that.
+		}
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
@@ -49,6 +52,9 @@ func (f *proxyRequest) tryRegions() *response {
 // staysWithBusyRegion reports whether a conditional write was refused by a region that may still serve other clients.
 // Each region checks conditions by itself, so a second one could accept the write although the record has changed.
 func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
+	if a.refusedAsStale() && !f.table.isCurrentRegion(a.index) {
+		return false
+	}
 	busy := a.outcome == outcomeUnavailable && a.resp.StatusCode() == fasthttp.StatusServiceUnavailable || a.outcome == outcomeNotSent && f.upstreamOverloaded
 	return busy && f.isConditionalWrite()
 }

@@ -31,6 +31,7 @@ type regionStatus struct {
 	Ready               bool      `json:"ready"`
 	NotReadyReason      string    `json:"reason,omitempty"` // why the region is not ready
 	AvoidedForLag       bool      `json:"held,omitempty"`   // the region is temporarily avoided because of replication lag
+	Stale               bool      `json:"stale,omitempty"`  // the region is avoided because it cannot merge its peers' writes
 	Drained             bool      `json:"drained"`
 	InFlight            int       `json:"requests_under_way"`
 	ConsecutiveFailures int       `json:"consecutive_failures"`
@@ -48,7 +49,7 @@ func (w *regionTable) status() status {
 			Region: r.name, Address: r.addr, ConfiguredRTT: r.configuredRTT.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),
 			Ready: r.ready, NotReadyReason: r.notReadyReason, AvoidedForLag: time.Now().Before(r.avoidedForLagUntil),
 			ConsecutiveFailures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.vectorsSeenByClients.requiredFor(r.name).String(),
-			Drained: w.drainedRegions[r.name], InFlight: len(r.upstream.requestSlots),
+			Stale: r.isStale(), Drained: w.drainedRegions[r.name], InFlight: len(r.upstream.requestSlots),
 		}
 		if last := r.outage; !last.DetectedAt.IsZero() {
 			status.Outage = &last

@@ -37,6 +37,7 @@ type observedState struct {
 	pinnedPrefixes     data.Pins // the region-pinned key prefixes, as reported by this region
 	drainMark          *string   // the last api.DrainHeader; nil until the region has responded
 	lacksData          bool      // the last result of regionTable.lacksWorldData
+	lastStaleReport    time.Time // when the region last said that it cannot merge; zero once it counts as up to date
 	stopping           bool      // the region is shutting down, and is avoided like a drained one
 }
 
@@ -86,6 +87,7 @@ type destination struct {
 	*region
 	index           int
 	isCurrentRegion bool        // the region is the router's choice for all clients, not a fallback for this request only
+	stale           bool        // the region cannot merge its peers' writes
 	raisesMinVector bool        // later requests to other regions require the version vector of the response
 	minVector       crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
 }
@@ -106,7 +108,14 @@ func (w *regionTable) pickRegion(preferred string, tried []int) (destination, bo
 		return destination{}, false
 	}
 	r, current := w.regions[i], i == w.currentIndex
-	return destination{region: r, index: i, isCurrentRegion: current, raisesMinVector: current, minVector: w.vectorsSeenByClients.requiredFor(r.name)}, true
+	return destination{region: r, index: i, isCurrentRegion: current, stale: r.isStale(), raisesMinVector: current, minVector: w.vectorsSeenByClients.requiredFor(r.name)}, true
+}
+
+// isCurrentRegion reports whether region i gets new requests.
+func (w *regionTable) isCurrentRegion(i int) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return i == w.currentIndex
 }
 
 // recordRequest records the time of a client request, and reports whether the router had been idle for longer than

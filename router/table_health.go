@@ -78,7 +78,12 @@ func (w *regionTable) candidates(now time.Time) []candidateRegion {
 				cost -= hysteresisMargin(cost)
 			}
 		}
-		views = append(views, candidateRegion{ready: r.ready, avoidedForLag: now.Before(r.avoidedForLagUntil), drained: w.drainedRegions[r.name] || r.stopping, effectiveRTT: cost})
+		if r.isStale() && i == w.currentIndex {
+			cost = -1 // A nearer stale region could not catch up with what clients have read here.
+		}
+		views = append(views, candidateRegion{
+			ready: r.ready, avoidedForLag: now.Before(r.avoidedForLagUntil), stale: r.isStale(), drained: w.drainedRegions[r.name] || r.stopping, effectiveRTT: cost,
+		})
 	}
 	return views
 }

@@ -136,6 +136,7 @@ type Backends struct {
 	Status           func(context.Context) (region.Status, error)
 	WorldStatus      func() region.WorldStatus
 	MergeStallReason func() string // returns why applying replicated entries keeps failing, or ""; may be nil
+	CannotMerge      func() bool   // reports whether the database is full or read-only, or merges are stalled; may be nil
 	Alone            func() bool   // reports whether the database has yet to catch up with any peer; may be nil
 	// ErasureStatus returns the progress of the erasure with the given ID.
 	ErasureStatus func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)

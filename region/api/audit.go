@@ -111,6 +111,16 @@ func (c *httpCall) setDataHeaders() {
 	}
 }
 
+// StaleHeader marks the responses to /readyz, and the problem "unavailable", of a region that serves reads but cannot
+// merge the writes of its peers. Routers then prefer other regions.
+const StaleHeader = "X-Stale"
+
+func (c *httpCall) setStaleHeader() {
+	if c.api.CannotMerge != nil && c.api.CannotMerge() {
+		c.req.Response.Header.Set(StaleHeader, "true")
+	}
+}
+
 // getReadiness serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *httpCall) getReadiness() error {
 	c.setFormatVersionHeader()
@@ -124,6 +134,7 @@ func (c *httpCall) getReadiness() error {
 	}
 	c.setPinsHeader()
 	c.setDataHeaders()
+	c.setStaleHeader()
 	if httpserver.ShuttingDown(c.api.servingCtx) || c.api.writes.stopped.Load() {
 		return c.refuseAsStopping()
 	}

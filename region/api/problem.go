@@ -162,6 +162,9 @@ func (c *httpCall) respondError(err error) {
 	if p.status == http.StatusServiceUnavailable {
 		c.req.Response.Header.Set("Retry-After", "1")
 	}
+	if p.name == problemUnavailable.name {
+		c.setStaleHeader()
+	}
 	c.send(p.status, contentProblem)
 	httpserver.LingerIfBodyUnread(c.req)
 }

@@ -1873,6 +1873,7 @@ paths:
             X-Drained: {description: 'The last order to /drain, if any: true or false, and its time.', schema: {type: string}}
             X-Empty: {description: 'Whether the region has applied no write: true or false.', schema: {type: string}}
             X-Alone: {description: 'Present while the database has yet to catch up with any peer.', schema: {type: string}}
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Pins: {description: 'A hash of the pins in /world, if there are any.', schema: {type: string}}
             X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2844,6 +2845,9 @@ components:
     Format:
       description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, from 7 on the current rules of expiry, and from 8 on entity tags, `If-None-Match`, pages of sets and durations. Older builds send none.
       schema: {type: integer, minimum: 3}
+    Stale:
+      description: Present while the region cannot merge the writes of other regions. Routers then prefer those.
+      schema: {type: string}
     RetryAfter:
       description: After how many seconds to try again.
       required: true
@@ -3365,6 +3369,7 @@ components:
     Unavailable:
       description: Nothing was done. Repeat the request, here or at another region.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Format: {$ref: '#/components/headers/Format'}
@@ -4327,6 +4332,7 @@ components:
         ready: {type: boolean}
         reason: {type: string, description: Why it is not ready.}
         held: {type: boolean, description: 'Whether the region is skipped for a while, because a move to it was cancelled.'}
+        stale: {type: boolean, description: 'Whether the region is avoided, because it cannot merge the writes of other regions.'}
         drained: {type: boolean}
         requests_under_way: {type: integer}
         consecutive_failures: {type: integer, description: Of checks.}

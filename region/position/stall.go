@@ -49,6 +49,12 @@ func (v View) WhyMergeStalled() string {
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.monotonicNow.Sub(v.stall.firstFailureAt).Round(time.Second), v.stall.err)
 }
 
+// CannotMerge reports whether the region's data is growing stale, because its database takes no writes or keeps refusing
+// those of peers.
+func (v View) CannotMerge() bool {
+	return v.local != nil && v.local.DiskFull || v.WhyMergeStalled() != ""
+}
+
 // mostPeersHealthy reports whether most reporting peers are ready, and have merged the entries that fail here. Only
 // then may this region stop serving. Otherwise one bad entry could stop every region except its author.
 func (v View) mostPeersHealthy() bool {
