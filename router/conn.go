@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -23,6 +24,7 @@ type conn struct {
 	socket           *socket.Conn
 	reader           *bufio.Reader
 	requestRetryable bool           // the current request may be retried in another region
+	movableRead      atomic.Bool    // the current request is a read that another region may serve
 	roundTripAborted bool           // the router has aborted the current round trip
 	writeErr         error          // the error that interrupted writing the request
 	sawEOF           bool           // Read has returned io.EOF

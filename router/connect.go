@@ -73,6 +73,7 @@ func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safeToRetry bool)
 	}
 	if c != nil {
 		c.requestRetryable, c.roundTripAborted = safeToRetry, false
+		c.movableRead.Store(false)
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil

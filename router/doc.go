@@ -74,8 +74,8 @@
 //
 // # Failure handling
 //
-//	region refuses the connection  next region, at once
-//	region responds not-ready      next region, at once
+//	region refuses the connection  next region, at once; reads in progress are retried there
+//	region responds not-ready      next region, at once; reads in progress are retried there
 //	region is shutting down        next region, at once, as in a drain
 //	region cannot merge            next region, at once, as in a drain (stale.go)
 //	region is an empty replacement not used until it has caught up with a peer (empty.go)

@@ -40,8 +40,11 @@ func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Ti
 	w.discardVector(r.name)
 	w.pendingWrites.discard(r.name)
 	r.feedUpstream.markUnreachable(true)
-	if v == checkNoResponse {
+	switch {
+	case v == checkNoResponse:
 		r.upstream.markUnreachable(false)
+	case !r.stopping && chooseRegion(w.candidates(now), nil) >= 0: // A region that shuts down finishes its requests.
+		r.upstream.interruptReads()
 	}
 }
 

@@ -94,6 +94,7 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safeToRetry b
 // send writes a request to the connection. An error means that no byte of the request was written.
 func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
 	if f != nil {
+		c.movableRead.Store(f.readOnly && !f.needsOwnRegion())
 		if err := f.checkFormatSupported(u, c); err != nil {
 			return err
 		}
@@ -185,6 +186,18 @@ func (u *upstream) markUnreachable(abortAll bool) {
 	}
 	u.mu.Unlock()
 	u.closeIdle(0)
+}
+
+// interruptReads ends the wait of the reads that another region may serve, so that they are retried there. A response
+// that is being forwarded continues.
+func (u *upstream) interruptReads() {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	for c := range u.conns {
+		if c.requestRetryable && c.movableRead.Load() {
+			_ = c.SetDeadline(time.Unix(1, 0)) // fails only if c is closed, which also ends the wait
+		}
+	}
 }
 
 // markReachable allows round trips again after markUnreachable.
