@@ -58,7 +58,12 @@ func route(t *testing.T, topo *topology.Topology) string {
 
 func routeWith(t *testing.T, topo *topology.Topology, log *slog.Logger) string {
 	t.Helper()
-	r, err := router.New(router.Config{Region: "us", Log: log}, topo, prometheus.NewRegistry())
+	return routeAs(t, topo, router.Config{Region: "us", Log: log})
+}
+
+func routeAs(t *testing.T, topo *topology.Topology, cfg router.Config) string {
+	t.Helper()
+	r, err := router.New(cfg, topo, prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -59,6 +60,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 	t.Run("strangers", w.refusesStrangers)
 	t.Run("roles", w.keepsToRoles)
 	t.Run("sets", w.keepsSetsToOperators)
+	t.Run("region address", w.verifiesRegionAddress)
 	t.Run("changed files", w.followsFiles)
 	t.Run("snapshot", w.seeds)
 }
@@ -71,6 +73,24 @@ func (w secureWorld) route(t *testing.T) {
 		t.Fatal(err, failed)
 	}
 	t.Cleanup(background(t, func(ctx context.Context) { _ = r.Run(ctx, ln) }))
+}
+
+// The router's topology has an address of us at which nothing listens. It is given that of us, and then that of eu.
+func (w secureWorld) verifiesRegionAddress(t *testing.T) {
+	topo := *w.topo
+	topo.Regions = slices.Clone(topo.Regions)
+	topo.Regions[0].HTTP = porttest.Address(t)
+	credentials := trusttest.LoadCredentials(t, w.ofRouter, trust.Identity{Kind: trust.KindRouter, Name: "us"})
+	for _, target := range w.topo.Regions {
+		url := routeAs(t, &topo, router.Config{Region: "us", RegionAddress: target.HTTP, Trust: credentials, Log: slog.New(slog.DiscardHandler)})
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
+			_, body := w.as(t, "operator", "ada").ask(t, strings.TrimPrefix(url, "http://"), "GET /router/status", "")
+			if !strings.Contains(body, `"current":"`+target.Name+`"`) || target.Name == "eu" && !strings.Contains(body, "TLS with") {
+				return "with the address of " + target.Name + ", the status is " + body
+			}
+			return ""
+		})
+	}
 }
 
 // visitor is an ordinary client. Without a configuration it uses no TLS.

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"net"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
@@ -18,6 +20,7 @@ const drainTimeout = 10 * time.Second
 // Config configures a Router. Only Region is required.
 type Config struct {
 	Region          string               // the name of the region in which the router and its clients are located
+	RegionAddress   string               // the host and port at which the router reaches that region; defaults to its address in the topology
 	Policy          Policy               // how the nearest region is determined; defaults to StaticDistance
 	Console         Console              // serves /console and the paths below it
 	Trust           *trust.Trust         // the router's certificates and tokens, reloaded while it serves; defaults to none
@@ -50,4 +53,10 @@ func (c Config) withDefaults() Config {
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, httpserver.BodyTimeout)
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	return c
+}
+
+func isHostAndPort(address string) bool {
+	host, port, _ := net.SplitHostPort(address) // Both are empty after an error.
+	number, err := strconv.ParseUint(port, 10, 16)
+	return host != "" && err == nil && number > 0
 }

@@ -51,6 +51,9 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	if cfg.Policy != StaticDistance && cfg.Policy != MeasuredDistance {
 		return nil, fmt.Errorf("router: unknown policy %q: use %s or %s", cfg.Policy, StaticDistance, MeasuredDistance)
 	}
+	if cfg.RegionAddress != "" && !isHostAndPort(cfg.RegionAddress) {
+		return nil, fmt.Errorf("router: invalid region address %q: write HOST:PORT, such as pangea-region:8101", cfg.RegionAddress)
+	}
 	if _, err := top.Region(cfg.Region); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 	"time"
@@ -50,6 +51,9 @@ func (w *regionTable) status() status {
 			Ready: r.ready, NotReadyReason: r.notReadyReason, AvoidedForLag: time.Now().Before(r.avoidedForLagUntil),
 			ConsecutiveFailures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.vectorsSeenByClients.requiredFor(r.name).String(),
 			Stale: r.isStale(), Drained: w.drainedRegions[r.name], InFlight: len(r.upstream.requestSlots),
+		}
+		if r.name == w.cfg.Region {
+			status.Address = cmp.Or(w.cfg.RegionAddress, r.addr)
 		}
 		if last := r.outage; !last.DetectedAt.IsZero() {
 			status.Outage = &last

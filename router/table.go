@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // region holds the router's connections to one region, and that region's health.
@@ -70,6 +71,10 @@ func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
 		}
 		r.upstream, r.feedUpstream = newUpstream(r.addr, r.configuredRTT+cfg.CheckTimeoutMargin), newUpstream(r.addr, r.configuredRTT+cfg.CheckTimeoutMargin)
 		r.feedUpstream.requestSlots = make(chan struct{}, httpserver.MaxStreams)
+		if name == cfg.Region {
+			r.upstream.dial = trust.Redirect(r.upstream.dial, r.addr, cfg.RegionAddress)
+			r.feedUpstream.dial = r.upstream.dial
+		}
 		if cfg.Trust.TLSEnabled() {
 			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
 			r.upstream.useTLS(dial, r.configuredRTT)

@@ -19,6 +19,9 @@ type Config struct {
 	Region string       // the region in which the console runs, if any; records pinned to other regions are not shown
 	Log    *slog.Logger // defaults to slog.Default()
 
+	// RegionAddress is the host and port at which the console reaches Region. Defaults to its address in the topology.
+	RegionAddress string
+
 	SnapshotInterval  time.Duration // the time between snapshots; defaults to 1 s
 	MetricsWindow     time.Duration // the period over which quantiles and rates are computed; defaults to 5 s
 	DigestInterval    time.Duration // the minimum time between comparisons of all rows; defaults to 3 s
@@ -65,5 +68,6 @@ func (c Config) withDefaults() Config {
 
 // dialer returns the dial function for connections to the regions of the topology.
 func (c Config) dialer(top *topology.Topology) trust.Dial {
-	return c.Trust.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return top })
+	base := trust.Redirect(new(net.Dialer).DialContext, top.Address(c.Region, c.Region, topology.HTTP), c.RegionAddress)
+	return c.Trust.Dialer(base, func() *topology.Topology { return top })
 }

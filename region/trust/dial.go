@@ -45,6 +45,17 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 	}
 }
 
+// Redirect wraps base so that connections to the address from go to the address to, unless that is empty. A Dialer
+// around the result still requires the identity of the server at from.
+func Redirect(base Dial, from, to string) Dial {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		if address == from && to != "" {
+			address = to
+		}
+		return base(ctx, network, address)
+	}
+}
+
 // expectedIdentityAt returns the identity that the server at address must present. The address may be the server's own, or that
 // of a proxy in front of it. The result is the zero Identity if the topology does not list the address.
 func expectedIdentityAt(world *topology.Topology, address string) Identity {

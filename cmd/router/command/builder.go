@@ -84,6 +84,7 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 	shown := console.Config{
 		Title: "router " + p.region.Name, Region: p.region.Name, FetchProxyLinks: linkStatusFetcher(top), ListenAddr: p.listenAddress, Trust: own,
 		ChaosProgram: p.cmd.String("console-faults"), StackDir: filepath.Dir(p.cmd.String("topology")), Log: p.log,
+		RegionAddress:  p.cmd.String("region-address"),
 		PinnedPrefixes: func() region.Pins { return r.Pins() }, // the router r is assigned on return, before the console can call this function
 	}
 	if shown.ChaosProgram != "" {
@@ -95,5 +96,6 @@ func (p *routerBuilder) build(top *topology.Topology) (r *router.Router, err err
 	}
 	return router.New(router.Config{
 		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.cmd.String("policy"), top.Router.Policy)), Console: page, TopologyReloads: p.reloads, Trust: own, Log: p.log,
+		RegionAddress: shown.RegionAddress,
 	}, top, reg)
 }

@@ -29,6 +29,7 @@ func New() *cli.Command {
 			"/console for a browser. It reloads the topology file when that changes, and on SIGHUP.",
 		Flags: program.ServiceFlags(
 			&cli.StringFlag{Name: "region", Usage: "`NAME` of the region near which the router runs"},
+			&cli.StringFlag{Name: "region-address", Usage: "reach that region at `HOST:PORT`, such as its Kubernetes Service (default: as in topology.yaml)"},
 			&cli.StringFlag{Name: "policy", Usage: "how to find the nearest region: static, from the topology, or measured, from health checks (default: as in topology.yaml, or static)"},
 			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that start load, and run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
 			&cli.StringFlag{Name: "console-only", Usage: "serve only the console, on this `ADDRESS`; for a host that can reach all regions"},
