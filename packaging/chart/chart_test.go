@@ -46,11 +46,17 @@ func TestChart(t *testing.T) {
 	}
 	t.Run("mistakes in the values are refused", refuseMistakes)
 	t.Run("unusual values are accepted", acceptUnusualValues)
+	t.Run("the values of pods and Services are applied", applyPodValues)
 	t.Run("monitors and alerts", w.monitor)
 	t.Run("a rolling restart loses and refuses nothing", w.underLoad(w.restart))
 	t.Run("a drain holds in all routers", w.underLoad(w.drain))
 	t.Run("certificates and a token are rotated", w.underLoad(w.inSamePods(w.rotate)))
 	t.Run("the topology changes", w.underLoad(w.inSamePods(w.changeTopology)))
+	t.Run("the chart of 0.4.0 is upgraded", w.underLoad(w.upgrade))
+	t.Run("a region becomes ephemeral", w.underLoad(w.becomeEphemeral))
+	t.Run("an ephemeral region restarts while it is drained", w.underLoad(w.restartEphemeral))
+	t.Run("an ephemeral region leaves a lost node", w.loseNode)
+	t.Run("a region returns to its volume", w.underLoad(w.returnToVolume))
 	sh(t, "pangea status --wait 1m; pangea verify")
 	for heading, left := range w.blocks {
 		must(t, equal("the number of blocks that did not run in "+heading, len(left), 0))
@@ -173,29 +179,30 @@ func (w *world) restart(t *testing.T) {
 	}
 }
 
-func (w *world) drain(t *testing.T) {
-	// expectRegion checks which region serves the clients of each router of eu. After a drain, the first request counts.
-	expectRegion := func(want string) {
-		w.eachPod(t, newestToken(t, "reader"), func(p pod, c *client) error {
-			if p.component() != "router" || p.Metadata.Namespace != "eu" {
-				return nil
-			}
-			resp, err := c.do("GET", "/counter/first", "", nil)
+// expectRegion checks which region serves the clients of each router of eu. After a drain, the first request counts.
+func (w *world) expectRegion(t *testing.T, want string) {
+	w.eachPod(t, newestToken(t, "reader"), func(p pod, c *client) error {
+		if p.component() != "router" || p.Metadata.Namespace != "eu" {
+			return nil
+		}
+		resp, err := c.do("GET", "/counter/first", "", nil)
+		must(t, err)
+		err = equal("the region behind "+p.String(), resp.Header.Get("X-Served-By"), want)
+		if want != "eu" {
 			must(t, err)
-			err = equal("the region behind "+p.String(), resp.Header.Get("X-Served-By"), want)
-			if want != "eu" {
-				must(t, err)
-			}
-			return err
-		})
-	}
-	expectRegion("eu")
+		}
+		return err
+	})
+}
+
+func (w *world) drain(t *testing.T) {
+	w.expectRegion(t, "eu")
 	w.follow(t, "Drain a region")
-	expectRegion("us")
+	w.expectRegion(t, "us")
 	sh(t, "for verb in restart status; do kubectl --context eu rollout $verb deployment/pangea-router; done")
-	expectRegion("us")
+	w.expectRegion(t, "us")
 	w.follow(t, "Drain a region")
-	expectRegion("eu")
+	w.expectRegion(t, "eu")
 
 	// Each command reaches one router behind the address, so its undo must also work for a router that it misses.
 	w.eachPod(t, newestToken(t, "operator"), func(p pod, c *client) error {
@@ -205,7 +212,7 @@ func (w *world) drain(t *testing.T) {
 		return c.send("POST", "/router/drain/eu", "")
 	})
 	sh(t, "pangea drain eu; pangea drain --undo eu")
-	expectRegion("eu")
+	w.expectRegion(t, "eu")
 }
 
 func (w *world) rotate(t *testing.T) {

@@ -28,7 +28,7 @@ func startControlPlane(t *testing.T) *client {
 	api := newClient("127.0.0.1:6443", "", readFile(t, "api.pem"), token)
 	eventually(t, func() error { return api.get("/readyz", nil) })
 	sh(t, `kube-controller-manager --kubeconfig .kube/config --leader-elect=false --secure-port 0 \
-		--controllers deployment,replicaset,statefulset,endpointslice,disruption,serviceaccount &>logs/controllers &`)
+		--controllers deployment,replicaset,statefulset,endpointslice,disruption,serviceaccount,garbagecollector,taint-eviction-controller &>logs/controllers &`)
 	for _, kind := range []string{"PodMonitor", "PrometheusRule"} {
 		must(t, api.send("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", fmt.Sprintf(customResource, kind, strings.ToLower(kind)+"s")))
 	}
@@ -42,7 +42,8 @@ const customResource = `{"metadata": {"name": "%[2]s.monitoring.coreos.com"}, "s
 		"schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}}]}}`
 
 // cluster is a Kubernetes namespace with one node and a database. Cluster N has its node at 10.77.N.1, its load
-// balancers at 10.77.N.2 and 10.77.N.3, and its pods in 10.N.0.0/16, to which other clusters have no route.
+// balancers at 10.77.N.2 and 10.77.N.3, the region's Service at 10.77.N.4, and its pods in 10.N.0.0/16, to which other
+// clusters have no route.
 type cluster struct {
 	name   string
 	number int
@@ -52,12 +53,13 @@ type cluster struct {
 func (c *cluster) start(t *testing.T) {
 	sh(t, `ip netns add $1
 		ip link add name to-$1 master wan up type veth peer name eth0 netns $1
-		for i in 1 2 3; do ip -n $1 address add 10.77.$2.$i/16 dev eth0; done
+		for i in 1 2 3 4; do ip -n $1 address add 10.77.$2.$i/16 dev eth0; done
 		ip -n $1 link set eth0 up
 		ip -n $1 link set lo up
 		ip netns exec $1 sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
 		ip route add 10.$2.0.0/16 via 10.77.$2.1
 		printf "10.77.$2.%s.$1.example.com\n" '1 db' '2 region' '3 router' >>hosts
+		echo 10.77.$2.4 pangea-region.$1.svc >>hosts
 		kubectl config set-context $1 --cluster test --user admin --namespace $1`, c.name, strconv.Itoa(c.number))
 	must(t, c.api.send("POST", "/api/v1/nodes", fmt.Sprintf(`{"metadata": {"name": %q}}`, c.name)))
 	must(t, c.api.send("POST", "/api/v1/namespaces",
@@ -87,7 +89,8 @@ func (c *cluster) path(resource string) string {
 	return "/api/v1/namespaces/" + c.name + "/" + resource
 }
 
-// forwardingRules returns rules for nftables that spread the connections of each Service over its ready endpoints.
+// forwardingRules returns rules for nftables that spread the connections of each Service over its endpoints.
+// Like some real ones, the region's load balancer drops connections from its own cluster.
 func (c *cluster) forwardingRules() (string, error) {
 	var services list[service]
 	var endpoints list[endpointSlice]
@@ -98,31 +101,40 @@ func (c *cluster) forwardingRules() (string, error) {
 		"add chain ip services incoming { type nat hook prerouting priority -100; }",
 		"add chain ip services outgoing { type nat hook postrouting priority 100; }",
 		"add rule ip services outgoing masquerade",
+		fmt.Sprintf("add rule ip services incoming ip saddr 10.%[1]d.0.0/16 ip daddr 10.77.%[1]d.2 drop", c.number),
 	}
 	for _, s := range services.Items {
-		host := map[string]int{"pangea-region": 2, "pangea-router": 3}[s.Metadata.Name]
+		hosts := fmt.Sprintf(map[string]string{"pangea-region": "10.77.%[1]d.2, 10.77.%[1]d.4", "pangea-router": "10.77.%d.3"}[s.Metadata.Name], c.number)
 		for _, port := range s.Spec.Ports {
-			targets := readyEndpoints(endpoints.Items, s.Metadata.Name, port.Name)
+			targets := usableEndpoints(endpoints.Items, s.Metadata.Name, port.Name)
 			for i, target := range targets {
-				rules = append(rules, fmt.Sprintf("add rule ip services incoming ip daddr 10.77.%d.%d tcp dport %d numgen random mod %d 0 dnat to %s",
-					c.number, host, port.Port, len(targets)-i, target))
+				rules = append(rules, fmt.Sprintf("add rule ip services incoming ip daddr { %s } tcp dport %d numgen random mod %d 0 dnat to %s",
+					hosts, port.Port, len(targets)-i, target))
 			}
 		}
 	}
 	return strings.Join(rules, "\n"), err
 }
 
-func readyEndpoints(all []endpointSlice, serviceName, portName string) (addresses []string) {
+// usableEndpoints returns the ready endpoints, or else the terminating ones that still serve, as kube-proxy does.
+func usableEndpoints(all []endpointSlice, serviceName, portName string) (addresses []string) {
+	var terminating []string
 	for _, slice := range all {
 		i := slices.IndexFunc(slice.Ports, func(p port) bool { return p.Name == portName })
 		if i < 0 || slice.Metadata.Labels["kubernetes.io/service-name"] != serviceName {
 			continue
 		}
 		for _, endpoint := range slice.Endpoints {
+			address := fmt.Sprint(endpoint.Addresses[0], ":", slice.Ports[i].Port)
 			if endpoint.Conditions.Ready {
-				addresses = append(addresses, fmt.Sprint(endpoint.Addresses[0], ":", slice.Ports[i].Port))
+				addresses = append(addresses, address)
+			} else if endpoint.Conditions.Serving {
+				terminating = append(terminating, address)
 			}
 		}
+	}
+	if len(addresses) == 0 {
+		addresses = terminating
 	}
 	slices.Sort(addresses)
 	return addresses

@@ -119,7 +119,7 @@ func project(dir string, files map[string]string, mode os.FileMode, group int) e
 
 // volumeDir returns the directory of a pod's volume. That of a claim outlasts the pod.
 func volumeDir(p pod, v volume) string {
-	if v.Projected == nil {
+	if v.PersistentVolumeClaim != nil {
 		return filepath.Join(scratch, "claims", p.Metadata.Namespace, v.PersistentVolumeClaim.ClaimName)
 	}
 	return filepath.Join(scratch, "pods", p.Metadata.UID, v.Name)

@@ -24,13 +24,16 @@ type kubelet struct {
 	*cluster
 	t         *testing.T
 	image     imageConfig
-	terminate map[string]context.CancelFunc // by the UID of each pod that was ever started
+	terminate map[string]context.CancelCauseFunc // by the UID of each pod that was ever started
 	rules     string
 	tasks     sync.WaitGroup
 }
 
+// errNodeLost ends a pod that has the label "lost". The pod goes silent, and its deletion is never confirmed.
+var errNodeLost = errors.New("the node is lost")
+
 func startKubelet(t *testing.T, c *cluster, image imageConfig) {
-	k := &kubelet{cluster: c, t: t, image: image, terminate: map[string]context.CancelFunc{}}
+	k := &kubelet{cluster: c, t: t, image: image, terminate: map[string]context.CancelCauseFunc{}}
 	t.Cleanup(k.tasks.Wait)
 	k.background(func() error {
 		return poll.Until(t.Context(), time.Second, func() (bool, error) { return false, errors.Join(k.syncPods(), k.syncServices()) })
@@ -69,12 +72,14 @@ func (k *kubelet) syncPods() error {
 			return err
 		}
 		if terminate, started := k.terminate[p.Metadata.UID]; !started {
-			ctx, cancel := context.WithCancel(k.t.Context())
+			ctx, cancel := context.WithCancelCause(k.t.Context())
 			k.terminate[p.Metadata.UID] = cancel
 			subnet := fmt.Sprintf("10.%d.%d", k.number, len(k.terminate))
 			k.background(func() error { return k.runPod(ctx, p, subnet) })
+		} else if p.Metadata.Labels["lost"] != "" {
+			terminate(errNodeLost)
 		} else if p.Metadata.DeletionTimestamp != "" {
-			terminate()
+			terminate(nil)
 		}
 	}
 	return nil
@@ -98,7 +103,11 @@ func (k *kubelet) runPod(ctx context.Context, p pod, subnet string) error {
 	}
 	defer context.AfterFunc(k.t.Context(), func() { _ = cmd.Process.Kill() })()
 	k.background(func() error { return k.runProbes(ctx, p) })
-	if err := cmd.Wait(); !errors.Is(err, context.Canceled) {
+	err = cmd.Wait()
+	if errors.Is(context.Cause(ctx), errNodeLost) {
+		return k.report(p, "False") // The node controller would do this.
+	}
+	if !errors.Is(err, context.Canceled) {
 		return fmt.Errorf("%s ended with %s, want status 0 after SIGTERM", p, cmd.ProcessState)
 	}
 	_, err = bash("ip netns delete $1", p.Metadata.UID)
@@ -126,7 +135,13 @@ func (k *kubelet) command(ctx context.Context, p pod) *exec.Cmd {
 	args = append(args, "/usr/sbin/chroot", fmt.Sprintf("--userspec=+%d:+%d", user.RunAsUser, user.RunAsGroup), fmt.Sprint("--groups=+", user.FSGroup), rootFS)
 	cmd := exec.CommandContext(ctx, "ip", slices.Concat(args, k.image.Entrypoint, c.Args)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWPID}
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.Cancel = func() error {
+		if errors.Is(context.Cause(ctx), errNodeLost) {
+			_, err := bash("ip -n $1 address flush dev eth0", p.Metadata.UID)
+			return errors.Join(err, cmd.Process.Kill())
+		}
+		return cmd.Process.Signal(syscall.SIGTERM)
+	}
 	cmd.WaitDelay = seconds(p.Spec.TerminationGracePeriodSeconds)
 	return cmd
 }

@@ -31,7 +31,7 @@ type endpointSlice struct {
 	Ports     []port
 	Endpoints []struct {
 		Addresses  []string
-		Conditions struct{ Ready bool }
+		Conditions struct{ Ready, Serving bool }
 	}
 }
 
@@ -79,7 +79,7 @@ type probe struct {
 
 type volume struct {
 	Name                  string
-	PersistentVolumeClaim struct{ ClaimName string }
+	PersistentVolumeClaim *struct{ ClaimName string }
 	Projected             *struct {
 		DefaultMode os.FileMode
 		Sources     []struct{ ConfigMap, Secret *projection }

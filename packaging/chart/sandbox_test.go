@@ -24,6 +24,8 @@ const (
 	imageVariable = "PANGEA_CHART_IMAGE"
 	// scratch is the working directory. It is in memory, and exists only inside the sandbox.
 	scratch = "/run/chart"
+	// releasedCommit is release 0.4.0, from whose chart the test upgrades.
+	releasedCommit = "ec1c4954"
 	// waitLimit bounds each script and each wait.
 	waitLimit = 5 * time.Minute
 )
@@ -74,11 +76,13 @@ func enterSandbox(t *testing.T) {
 		mount -t proc proc /proc
 		mkdir -p $1/logs
 		helm package ../helm --destination $1
+		mkdir $1/released
+		git -C ../.. archive $2 packaging/helm dashboards/prometheus | tar -x -C $1/released
 		echo 127.0.0.1 localhost >$1/hosts
 		mount --bind $1/hosts /etc/hosts
 		ip link set lo up
 		ip link add wan address 02:00:00:00:00:01 up type bridge
-		ip address add 10.77.0.1/16 dev wan`, scratch)
+		ip address add 10.77.0.1/16 dev wan`, scratch, releasedCommit)
 	t.Chdir(scratch)
 	t.Cleanup(func() {
 		if t.Failed() {

@@ -1,38 +1,45 @@
-{{/* pangea.pod returns a pod template. Its argument is a list of the root context and one of pangea.components. */}}
+{{/*
+The argument of these templates is a list of the root context and one of pangea.components.
+Any value that the chart of 0.4.0 lacks may be absent, because `helm upgrade --reuse-values` ignores new defaults.
+*/}}
+
+{{/* pangea.pod returns a pod template. */}}
 {{- define "pangea.pod" -}}
 {{- $root := first . }}
 {{- $component := last . }}
 {{- $values := $root.Values }}
 {{- $own := get $values $component.kind }}
-{{- $repository := required "Set image.repository to where you have pushed the image, such as registry.example.com/pangea." $values.image.repository -}}
+{{- range $label, $_ := $own.podLabels }}
+  {{- if hasKey $component.labels $label }}
+    {{- fail (printf "Remove %s from %s.podLabels: the chart selects pods by this label." $label $component.kind) }}
+  {{- end }}
+{{- end -}}
 metadata:
-  labels: {{- toYaml $component.labels | nindent 4 }}
+  labels: {{- merge dict $component.labels (default dict $own.podLabels) | toYaml | nindent 4 }}
   {{- with $own.podAnnotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  automountServiceAccountToken: false
+  {{- with $component.serviceAccount }}
+  serviceAccountName: {{ quote . }}
+  {{- end }}
+  automountServiceAccountToken: {{ dig "serviceAccount" "automountToken" false $own }}
   # The variables of Services would begin with PANGEA_, as settings do.
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ add $own.shutdownDelaySeconds 45 }}
-  securityContext:
-    runAsNonRoot: true
-    runAsUser: 65532
-    runAsGroup: 65532
-    fsGroup: 65532
-    seccompProfile: {type: RuntimeDefault}
-    {{- if lt (min $component.ports.https (default 1024 $component.ports.nats)) 1024 }}
-    sysctls: [{name: net.ipv4.ip_unprivileged_port_start, value: "0"}]
-    {{- end }}
+  securityContext: {{ include "pangea.podSecurityContext" . }}
   {{- with $values.image.pullSecrets }}
   imagePullSecrets: {{ toJson . }}
   {{- end }}
-  {{- range $key, $value := pick $own "nodeSelector" "affinity" "tolerations" "priorityClassName" }}
+  {{- range $key, $value := pick $own "nodeSelector" "affinity" "topologySpreadConstraints" "priorityClassName" "runtimeClassName" "dnsConfig" "hostAliases" "initContainers" }}
   {{- if $value }}
   {{ $key }}: {{ toJson $value }}
   {{- end }}
   {{- end }}
-  {{- if eq $component.kind "router" }}
+  {{- with include "pangea.tolerations" . | fromJsonArray }}
+  tolerations: {{ toJson . }}
+  {{- end }}
+  {{- if and (eq $component.kind "router") (not $own.topologySpreadConstraints) }}
   # By default the scheduler may put all routers on one node.
   topologySpreadConstraints:
     {{- range list "kubernetes.io/hostname" "topology.kubernetes.io/zone" }}
@@ -40,43 +47,10 @@ spec:
     {{- end }}
   {{- end }}
   containers:
-    - name: {{ $component.kind }}
-      image: {{ printf "%s:%s" $repository (default $root.Chart.AppVersion $values.image.tag) | quote }}
-      args: [{{ $component.kind }}]
-      env:
-        - {name: PANGEA_REGION, value: {{ quote $values.region.name }}}
-        - {name: PANGEA_TOPOLOGY, value: /etc/pangea/topology.yaml}
-        - {name: PANGEA_SHUTDOWN_DELAY, value: {{ $own.shutdownDelaySeconds }}s}
-        {{- if eq $component.kind "region" }}
-        - {name: PANGEA_DATA, value: /var/lib/pangea}
-        - {name: PANGEA_POSTGRES_PASSWORD_FILE, value: /etc/postgres/password}
-        {{- end }}
-        {{- range $name, $value := $own.env }}
-        {{- with get (dict "PANGEA_REGION" "region.name" "PANGEA_TOPOLOGY" "topology" "PANGEA_SHUTDOWN_DELAY" "shutdownDelaySeconds" "PANGEA_DATA" "region.storage" "PANGEA_POSTGRES_PASSWORD_FILE" "postgresSecret") $name }}
-          {{- fail (printf "Remove %s from %s.env, and use the value %s: the chart sets this variable." $name $component.kind .) }}
-        {{- end }}
-        - {name: {{ quote $name }}, value: {{ kindIs "string" $value | ternary $value (toJson $value) | quote }}}
-        {{- end }}
-      ports:
-        {{- range $name, $port := $component.ports }}
-        - {name: {{ $name }}, containerPort: {{ $port }}}
-        {{- end }}
-      # These routes need neither TLS nor a token.
-      startupProbe: {httpGet: {path: /healthz, port: https}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 900}
-      livenessProbe: {httpGet: {path: /healthz, port: https}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
-      readinessProbe: {httpGet: {path: /readyz, port: https}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3}
-      resources: {{ toJson $own.resources }}
-      terminationMessagePolicy: FallbackToLogsOnError
-      securityContext:
-        allowPrivilegeEscalation: false
-        readOnlyRootFilesystem: true
-        capabilities: {drop: [ALL]}
-      volumeMounts:
-        - {name: config, mountPath: /etc/pangea, readOnly: true}
-        {{- if eq $component.kind "region" }}
-        - {name: postgres, mountPath: /etc/postgres, readOnly: true}
-        - {name: data, mountPath: /var/lib/pangea}
-        {{- end }}
+    - {{ include "pangea.container" . | indent 6 | trim }}
+    {{- range $own.extraContainers }}
+    - {{ toJson . }}
+    {{- end }}
   volumes:
     # Processes reload these files, so a change needs no new pod.
     - name: config
@@ -97,11 +71,50 @@ spec:
               items:
                 - {key: tls.crt, path: trust/certs/{{ $component.kind }}-{{ $values.region.name }}.pem}
                 - {key: tls.key, path: trust/certs/{{ $component.kind }}-{{ $values.region.name }}.key}
-    {{- if eq $component.kind "region" }}
+    {{- if and (eq $component.kind "region") $values.postgresSecret }}
     - name: postgres
       projected:
         defaultMode: 0440
         sources:
           - secret: {name: {{ quote $values.postgresSecret }}}
     {{- end }}
+    {{- if $own.ephemeral }}
+    - name: data
+      emptyDir: {sizeLimit: {{ $own.storage.size }}}
+    {{- end }}
+    {{- range $own.extraVolumes }}
+    - {{ toJson . }}
+    {{- end }}
+{{- end }}
+
+{{/* pangea.podSecurityContext returns a pod's security context as JSON. */}}
+{{- define "pangea.podSecurityContext" -}}
+{{- $values := (first .).Values }}
+{{- $component := last . }}
+{{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") }}
+{{- if not $values.openShift }}
+  {{- $context = merge $context (dict "runAsUser" 65532 "runAsGroup" 65532 "fsGroup" 65532) }}
+{{- end }}
+{{- if lt (min $component.ports.https (default 1024 $component.ports.nats)) 1024 }}
+  {{- $_ := set $context "sysctls" (list (dict "name" "net.ipv4.ip_unprivileged_port_start" "value" "0")) }}
+{{- end }}
+{{- mergeOverwrite $context (default dict (get $values $component.kind).podSecurityContext) | toJson }}
+{{- end }}
+
+{{/* pangea.tolerations returns a pod's tolerations as JSON. By default, Kubernetes leaves a pod on a lost node for 300 s. */}}
+{{- define "pangea.tolerations" -}}
+{{- $own := get (first .).Values (last .).kind }}
+{{- $tolerations := default list $own.tolerations }}
+{{- if $own.ephemeral }}
+  {{- $taints := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" }}
+  {{- range $tolerations }}
+    {{- if eq (default "NoExecute" .effect) "NoExecute" }}
+      {{- $taints = without $taints .key }}
+    {{- end }}
+  {{- end }}
+  {{- range $taints }}
+    {{- $tolerations = prepend $tolerations (dict "key" . "operator" "Exists" "effect" "NoExecute" "tolerationSeconds" 5) }}
+  {{- end }}
+{{- end }}
+{{- toJson $tolerations }}
 {{- end }}

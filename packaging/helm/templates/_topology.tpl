@@ -41,6 +41,10 @@
 {{ $kind }}:
   kind: {{ $kind }}
   name: {{ $.Release.Name }}-{{ $kind }}
+  {{- $account := default dict (get $.Values $kind).serviceAccount }}
+  {{- if or $account.name $account.create }}
+  serviceAccount: {{ default (printf "%s-%s" $.Release.Name $kind) $account.name | quote }}
+  {{- end }}
   host: {{ regexReplaceAll `:[0-9]+$` $address "" | trimAll "[]" | quote }}
   ports:
     https: {{ splitList ":" $address | last }}

@@ -4,6 +4,9 @@ kind: Deployment
 metadata:
   name: {{ $router.name }}
   labels: {{- toYaml $router.labels | nindent 4 }}
+  {{- with .Values.router.annotations }}
+  annotations: {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: {{ .Values.router.replicas }}
   strategy:
