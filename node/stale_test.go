@@ -44,6 +44,10 @@ func TestStale_RoutersLeaveAReadOnlyRegion(t *testing.T) {
 	for _, request := range []string{"GET /counter/us:a", "GET /counter?prefix=us:"} {
 		regiontest.Eventually(t, regiontest.Timeout, func() string { return check(reading, request, `"value":1`) })
 	}
+	mixed := `{"op":"counter.incr","key":"us:a"}` + "\n" + `{"op":"profile.put","key":"new","value":1,"if_none_match":"*"}`
+	if status, body := (visitor{}).ask(t, strings.TrimPrefix(reading, "http://"), "POST /batch", mixed); !strings.Contains(body, "not-caught-up") {
+		t.Errorf("a condition was sent to a stale region without the router's vector: %d %s", status, body)
+	}
 	w.Stop(t, "eu")
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return check(reading, "GET /counter?prefix=new", "") })
 }

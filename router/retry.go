@@ -26,7 +26,7 @@ func (f *proxyRequest) tryRegions() *response {
 		if !f.beginWrite(&t) {
 			return best
 		}
-		if t.stale && f.needsOwnRegion() {
+		if t.stale && f.mayIgnoreRouterVector() {
 			t.minVector = nil // The region cannot catch up, and its pinned records do not depend on that.
 		}
 		a := f.attempt(t)

@@ -45,6 +45,12 @@ func (w *regionTable) recordStaleness(i int, stale bool, now time.Time) {
 	w.updateCurrentRegion(now)
 }
 
+// mayIgnoreRouterVector reports whether a stale region may serve the request without the writes that this router has seen
+// elsewhere. The conditions of a batch need those writes, because not all of its keys may be pinned.
+func (f *proxyRequest) mayIgnoreRouterVector() bool {
+	return (f.needsOwnRegion() || f.bodyHasPinnedKey()) && (f.path != "/batch" || !f.isConditionalWrite())
+}
+
 // needsOwnRegion reports whether the request is known to be one that no other region may get. Pinned keys in a body
 // count only once another region has been picked.
 func (f *proxyRequest) needsOwnRegion() bool {
