@@ -47,8 +47,30 @@ func run(ctx context.Context, names []string) error {
 	}
 	if apt.CanInstall() {
 		log.Printf("installing %s with apt-get", strings.Join(missing, ", "))
+		if err := maskServices(missing); err != nil {
+			return err
+		}
 	}
 	return apt.Install(ctx, missing...)
+}
+
+// maskServices keeps systemd from starting the servers of the given packages, at their installation and at each boot.
+// Tests start their own.
+func maskServices(packages []string) error {
+	const units = "/etc/systemd/system"
+	services := map[string]string{"etcd-server": "etcd", "haproxy": "haproxy", "patroni": "patroni"}
+	for _, name := range packages {
+		service, found := services[name]
+		unit := filepath.Join(units, service+".service")
+		if !found || !exists(units) || exists(unit) {
+			continue
+		}
+		log.Printf("masking the service %s; `systemctl unmask %[1]s` undoes that", service)
+		if err := os.Symlink(os.DevNull, unit); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // prepare installs the named program if Pangea has an installer for it. Otherwise it returns the Debian packages that
@@ -79,10 +101,12 @@ func packagesOf(program string) string {
 	return cmp.Or(map[string]string{
 		"cc":       "gcc libc6-dev",
 		"certutil": "libnss3-tools",
+		"etcd":     "etcd-server",
 		"ip":       "iproute2",
 		"javac":    "default-jdk-headless",
 		"nft":      "nftables",
 		"npm":      "nodejs npm",
+		"patroni":  "patroni python3-etcd",
 		"psql":     "postgresql-client",
 		"setpriv":  "util-linux",
 	}[program], program)
