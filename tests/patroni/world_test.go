@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -69,11 +70,12 @@ func startEU(t *testing.T, machine, dsn string) *process {
 func (w *world) awaitHealthy(t *testing.T) {
 	t.Helper()
 	sh(t, "pangea status --wait 1m")
+	eventually(t, func(context.Context) error { return w.checkLoops() })
 	write := request.AddToCounter("healthy", 1)
 	write.Ack = "all"
-	for _, region := range w.regions {
+	for _, r := range w.regions {
 		eventually(t, func(context.Context) error {
-			_, err := region.Call(write)
+			_, err := r.Call(write)
 			return err
 		})
 	}
@@ -85,6 +87,18 @@ func (w *world) awaitHealthy(t *testing.T) {
 		}
 		return fmt.Errorf("the router of eu has not returned to its region on %s", w.serving.machine)
 	})
+}
+
+// checkLoops returns an error if a background loop of eu hangs or fails. `pangea status` shows that only after 30 s.
+func (w *world) checkLoops() error {
+	var status region.Status
+	err := w.regions[eu].Get("/status", &status)
+	for _, loop := range status.Loops {
+		if loop.SecondsWithoutProgress > 3 {
+			return fmt.Errorf("a loop of eu makes no progress: %+v", loop)
+		}
+	}
+	return err
 }
 
 // checkStillWaiting ends the test if the waiting process has opened a port.
