@@ -28,7 +28,7 @@ func startControlPlane(t *testing.T) *client {
 	api := newClient("127.0.0.1:6443", "", readFile(t, "api.pem"), token)
 	eventually(t, func() error { return api.get("/readyz", nil) })
 	sh(t, `kube-controller-manager --kubeconfig .kube/config --leader-elect=false --secure-port 0 \
-		--controllers deployment,replicaset,statefulset,endpointslice,disruption,serviceaccount,garbagecollector,taint-eviction-controller &>logs/controllers &`)
+		--controllers deployment,replicaset,statefulset,endpointslice,disruption,serviceaccount,garbagecollector &>logs/controllers &`)
 	for _, kind := range []string{"PodMonitor", "PrometheusRule"} {
 		must(t, api.send("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", fmt.Sprintf(customResource, kind, strings.ToLower(kind)+"s")))
 	}

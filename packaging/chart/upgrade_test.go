@@ -47,7 +47,7 @@ func (w *world) restartEphemeral(t *testing.T) {
 	w.expectRegion(t, "eu")
 }
 
-// loseNode silences the pod of eu, and taints its node until the pod is evicted. Routers tolerate that for longer.
+// loseNode silences the pod of eu, and evicts it as Kubernetes does when its tolerations end.
 func (w *world) loseNode(t *testing.T) {
 	lost := w.regionPod(t)
 	region := newClient("region.eu.example.com:8101", "", readFile(t, "trust/ca.pem"), newestToken(t, "writer"))
@@ -55,14 +55,10 @@ func (w *world) loseNode(t *testing.T) {
 	must(t, region.send("POST", "/counter/lost/incr", `{"by":1}`))
 	begun := time.Now()
 	sh(t, `kubectl --context eu label pod $1 lost=true
-		kubectl taint node eu node.kubernetes.io/unreachable:NoExecute`, lost.Metadata.Name)
-	eventually(t, func() error {
-		err := w.api.get("/api/v1/namespaces/eu/pods/"+lost.Metadata.Name, &lost)
-		return errors.Join(err, equal("the eviction of the pod", lost.Metadata.DeletionTimestamp != "", true))
-	})
-	must(t, w.api.send("PATCH", "/api/v1/nodes/eu", `{"spec": {"taints": null}}`))
+		kubectl --context eu wait --timeout 2m --for condition=Ready=false pod/$1
+		kubectl --context eu delete pod $1 --wait=false`, lost.Metadata.Name)
 	eventually(t, func() error { return region.get("/counter/lost", nil) })
-	t.Logf("eu served again %v after the taint", time.Since(begun).Round(time.Second))
+	t.Logf("eu served again %v after the loss", time.Since(begun).Round(time.Second))
 
 	rules, err := w.clusters[1].forwardingRules()
 	must(t, errors.Join(err, equal("the use of the lost pod by its Service", strings.Contains(rules, lost.address("https")), false)))
