@@ -99,11 +99,11 @@ func (t *Trust) reloadPolicy() error {
 
 // WatchCredentialFiles reloads the credential files every second, until ctx is cancelled.
 func (t *Trust) WatchCredentialFiles(ctx context.Context) error {
-	loop := t.cfg.Watchdog.Loop("credentials")
-	var tick <-chan time.Time
-	if t.TLSEnabled() {
-		tick = time.Tick(time.Second)
+	if !t.TLSEnabled() {
+		<-ctx.Done()
+		return nil
 	}
+	loop, tick := t.cfg.Watchdog.Loop("credentials"), time.Tick(time.Second)
 	for {
 		select {
 		case <-ctx.Done():
