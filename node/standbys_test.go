@@ -36,7 +36,7 @@ func cloneAsStandby(t *testing.T, w *regiontest.World) *postgres.Cluster {
 		standby.Stop(ctx), primary.Stop(ctx), os.RemoveAll(standby.Dir()),
 		exec.CommandContext(ctx, "cp", "-a", primary.Dir(), standby.Dir()).Run(),
 		write(standby, "standby.signal", ""),
-		write(standby, "postgresql.auto.conf", "primary_conninfo = '"+w.DSN("us")+"'\n"),
+		write(standby, "postgresql.auto.conf", "primary_conninfo = '"+w.DSN("us")+" application_name=standby'\n"),
 		write(primary, "postgresql.auto.conf", "wal_keep_size = 1GB\n"), // for the standby, which starts later
 		primary.Start(ctx),
 		write(primary, "pg_hba.conf", "local all all trust\nlocal replication all trust\n"),
@@ -108,7 +108,7 @@ func TestStandbys_WarnIfNoneIsSynchronous(t *testing.T) {
 	waitResponse(t, w, "us", "/status", 200, `"warnings":[{"kind":"async-standbys"`)
 	waitResponse(t, w, "us", "/metrics", 200, "\npangea_database_standbys_asynchronous 1")
 
-	w.Exec(t, "us", "postgres", "alter system set synchronous_standby_names = '*'")
+	w.Exec(t, "us", "postgres", "alter system set synchronous_standby_names = 'standby'") // '*' could select the backup, which would block commits.
 	w.Exec(t, "us", "postgres", "select pg_reload_conf()")
 	waitResponse(t, w, "us", "/metrics", 200, "\npangea_database_standbys_asynchronous 0")
 	w.Stop(t, "us")
