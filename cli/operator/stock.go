@@ -29,7 +29,7 @@ restore. Nobody sells them until you have counted and released them.
   pangea stock                      what is frozen?
   pangea stock lamp chair
   pangea stock release lamp 7       7 of the frozen lamps are really there
-  pangea stock release --all        no sale was lost, so all frozen units are there`
+  pangea stock release --all        your own records show that no sale was lost`
 
 // StockCommand returns `pangea stock`.
 func StockCommand() *cli.Command {
@@ -44,7 +44,10 @@ func StockCommand() *cli.Command {
 			},
 			{
 				Name: "release", Usage: "put N of the frozen units on sale, and drop the other frozen ones", ArgsUsage: "KEY N | --all",
-				Flags: []cli.Flag{&cli.BoolFlag{Name: "all", Usage: "put all frozen units of all stocks on sale; the units of any lost sale are then sold twice"}},
+				Flags: []cli.Flag{
+					&cli.BoolFlag{Name: "all", Usage: "put all frozen units of all stocks on sale; the units of any lost sale are then sold twice"},
+					&cli.BoolFlag{Name: "ignore-lost-writes", Usage: "with --all, release even if a region reports lost writes"},
+				},
 				Description: "N is the frozen units less the sales that were lost, and may be 0. If you count the shelf instead,\n" +
 					"subtract the units that are sold or on sale. All regions must be reachable. A release cannot be undone.",
 				HideHelpCommand: true, Action: terminal.WithTopology(releaseStock),

@@ -164,7 +164,7 @@ func printStockTable(w io.Writer, rows []stockRow) {
 	t.Render()
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.FrozenUnits > 0 }) {
 		fmt.Fprintln(w, "Count how many of the frozen units are really there, and then: pangea stock release KEY N")
-		fmt.Fprintln(w, "If no sale was lost: pangea stock release --all")
+		fmt.Fprintln(w, "If your own records show that no sale was lost: pangea stock release --all")
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/cli/program"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -37,6 +38,13 @@ func releaseAllStocks(ctx context.Context, c *cli.Command, topo *topology.Topolo
 	transport := &http.Transport{MaxIdleConnsPerHost: concurrentReleases} // A connection for each stock would exhaust the ports.
 	defer transport.CloseIdleConnections()
 	shop.client = trust.NewCLIAccess(topo).Client(transport)
+	if !c.Bool("ignore-lost-writes") {
+		for _, name := range topo.RegionNames() {
+			if err := checkNoLostWrites(ctx, shop.client, topo.URLs()[name]); err != nil {
+				return fmt.Errorf("nothing was released: %s: %w", name, err)
+			}
+		}
+	}
 	err := shop.visitFrozenStocks(ctx, func(page []stockRow) error { return shop.releasePage(ctx, page, done) })
 	if err != nil {
 		return fmt.Errorf("stopped after %d stocks; remove the cause, and repeat the command: %w", done.Stocks, err)
@@ -44,6 +52,22 @@ func releaseAllStocks(ctx context.Context, c *cli.Command, topo *topology.Topolo
 	return program.PrintResult(c, done, func(w io.Writer) {
 		fmt.Fprintf(w, "all frozen units are on sale (units: %d, stocks: %d)\n", done.Units, done.Stocks)
 	})
+}
+
+// checkNoLostWrites returns an error if the region at url reports lost writes, which may include sales, or does not respond.
+func checkNoLostWrites(ctx context.Context, client *http.Client, url string) error {
+	ctx, cancel := context.WithTimeout(ctx, stockRequestTimeout)
+	defer cancel()
+	var status region.Status
+	if err := request.GetJSON(ctx, client, url, "/status", &status); err != nil {
+		return err
+	}
+	for _, p := range status.Problems {
+		if p.Kind == "lost-writes" {
+			return fmt.Errorf("%s; release each stock with lost sales by its key, and then add --ignore-lost-writes", p.Detail)
+		}
+	}
+	return nil
 }
 
 // releasePage releases all frozen units of the given stocks, and adds them to done. It stops at the first error.

@@ -17,22 +17,23 @@ import (
 func TestStock_RefusesWhatCannotBeMeant(t *testing.T) {
 	root := stacktest.RootDir(t, "us")
 	for words, want := range map[string]string{
-		"release":                    "name a key, and how many",
-		"release lamp":               "name a key, and how many",
-		"release lamp all":           "name a key, and how many",
-		"release lamp 1 2":           "name a key, and how many",
-		"release -- lamp -1":         "name a key, and how many",
-		"release lamp 1000000000001": "name a key, and how many",
-		"release lamp 0":             "nothing was released: us: ",
-		"release --all lamp":         "either --all, or a key",
-		"release --all":              "stopped after 0 stocks",
-		"freeze":                     "name one region: us",
-		"freeze mars":                `"mars"`,
-		"freeze us":                  `nothing was frozen: us: Post "127.0.0.1:`, // no scheme, as the world may have TLS
-		"help":                       `read the stock "help": us: `,
-		"show freeze":                `read the stock "freeze": us: `,
-		"":                           "the list may lack stocks: us: ",
-		"--jsn":                      "stock -help",
+		"release":                            "name a key, and how many",
+		"release lamp":                       "name a key, and how many",
+		"release lamp all":                   "name a key, and how many",
+		"release lamp 1 2":                   "name a key, and how many",
+		"release -- lamp -1":                 "name a key, and how many",
+		"release lamp 1000000000001":         "name a key, and how many",
+		"release lamp 0":                     "nothing was released: us: ",
+		"release --all lamp":                 "either --all, or a key",
+		"release --all":                      "nothing was released: us: ",
+		"release --all --ignore-lost-writes": "stopped after 0 stocks",
+		"freeze":                             "name one region: us",
+		"freeze mars":                        `"mars"`,
+		"freeze us":                          `nothing was frozen: us: Post "127.0.0.1:`, // no scheme, as the world may have TLS
+		"help":                               `read the stock "help": us: `,
+		"show freeze":                        `read the stock "freeze": us: `,
+		"":                                   "the list may lack stocks: us: ",
+		"--jsn":                              "stock -help",
 	} {
 		refused(t, t.Context(), t.Output(), root, want, strings.Fields("stock "+words)...)
 	}
