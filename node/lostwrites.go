@@ -1,9 +1,11 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,7 +23,7 @@ const (
 	// lossReportDuration is how long a loss remains a problem in /status.
 	lossReportDuration = time.Hour
 	lossRemedy         = "Repeat the lost writes from the application's own records, including deletions and erasures of pinned records. " +
-		"Make every standby that may be promoted synchronous. This problem ends after an hour, or when the region restarts."
+		"Make every standby that may be promoted synchronous. This problem ends an hour after the loss is certain, or when the region restarts."
 )
 
 // writeLoss describes what became of the region's writes that a rolled-back database lacked. Like the ledger, it counts
@@ -30,18 +32,28 @@ type writeLoss struct {
 	returned        uint64 // writes whose entries came back from the stream or a peer, including the pinned ones
 	pinned          uint64 // writes to pinned records, whose entries have no data
 	unrecoverable   uint64 // writes whose entries did not come back
+	missing         uint64 // writes whose entries have not come back yet, although the region serves again
+	anyPinned       bool   // whether a write to a pinned record is known to be lost, even if its entry does not come back
 	idempotencyKeys bool   // whether an idempotency key is known to be lost
 }
 
-func (l writeLoss) isPermanent() bool { return l.pinned+l.unrecoverable > 0 || l.idempotencyKeys }
+func (l writeLoss) isProblem() bool {
+	return l.pinned+l.unrecoverable+l.missing > 0 || l.anyPinned || l.idempotencyKeys
+}
 
 func (l writeLoss) String() string {
-	lost := "idempotency keys"
+	var lost []string
 	if n := l.pinned + l.unrecoverable; n > 0 {
-		lost = fmt.Sprintf("at least %d acknowledged writes: %d to pinned records, and %d that neither the stream nor a peer could return", n, l.pinned, l.unrecoverable)
+		lost = append(lost, fmt.Sprintf("at least %d acknowledged writes: %d to pinned records, and %d that neither the stream nor a peer could return", n, l.pinned, l.unrecoverable))
+	}
+	if l.anyPinned && l.pinned == 0 {
+		lost = append(lost, "an unknown number of writes to pinned records")
+	}
+	if l.missing > 0 {
+		lost = append(lost, fmt.Sprintf("%d acknowledged writes that an absent peer may still return", l.missing))
 	}
 	return fmt.Sprintf("a failover or restore of the database has lost %s; %d writes were recovered without their idempotency keys, so a retry of one applies twice",
-		lost, l.returned-l.pinned)
+		cmp.Or(strings.Join(lost, ", and "), "idempotency keys"), l.returned-l.pinned)
 }
 
 // lostWrites finds the acknowledged writes that a failover or restore has lost, and reports them in the log, in /status
@@ -55,6 +67,7 @@ type lostWrites struct {
 	previous        *position.LocalState // the state before the writer's current commit
 	commitStoresKey bool                 // whether that commit stores an idempotency key
 	lastKeyedEntry  region.Position      // the end of the log at the last commit that did
+	lastPinnedEntry region.Position      // the last entry of this process that wrote to a pinned record
 	awaited         crdt.Vector          // for each log that was cut short, the last event that it had
 	forked          crdt.Vector          // for each log, the last event of another history that was counted
 	loss            writeLoss
@@ -93,6 +106,9 @@ func (l *lostWrites) noteApplied(entries []*region.Entry) {
 	}
 	l.previous = local
 	for _, e := range entries {
+		if e.Origin == local.Origin && countPlaceholders(e) > 0 {
+			l.lastPinnedEntry = region.Position{Origin: e.Origin, Seq: e.Seq}
+		}
 		if e.Origin.Region == local.Origin.Region && e.Origin != local.Origin {
 			l.add(writeLoss{returned: uint64(len(e.Events)), pinned: countPlaceholders(e)})
 		}
@@ -105,6 +121,10 @@ func (l *lostWrites) detectRollback(now *position.LocalState) {
 		if log.Region == now.Origin.Region && had > now.AppliedEventCounts[log] {
 			l.awaited[log] = max(l.awaited[log], had)
 		}
+	}
+	if now.Applied[l.lastPinnedEntry.Origin] < l.lastPinnedEntry.Seq {
+		l.lastPinnedEntry = region.Position{}
+		l.add(writeLoss{anyPinned: true})
 	}
 	if now.Applied[l.lastKeyedEntry.Origin] < l.lastKeyedEntry.Seq {
 		l.lastKeyedEntry = region.Position{}
@@ -141,31 +161,41 @@ func (l *lostWrites) add(more writeLoss) {
 	l.loss.pinned += more.pinned
 	l.loss.unrecoverable += more.unrecoverable
 	l.loss.idempotencyKeys = l.loss.idempotencyKeys || more.idempotencyKeys
+	l.loss.anyPinned = l.loss.anyPinned || more.anyPinned
 	l.changedAt = time.Now()
 	l.total.Add(float64(more.pinned + more.unrecoverable))
 }
 
 // recentLoss returns the losses that are still reported. Awaited writes count as lost once the region has applied all
-// that its stream and its registered peers have.
+// that its stream and its registered peers have. Until then, a region that serves reports them as missing.
 func (l *lostWrites) recentLoss() writeLoss {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if time.Since(l.changedAt) > lossReportDuration {
 		l.loss = writeLoss{}
 	}
-	if view := l.tracker.View(); len(l.awaited) > 0 && !view.Local().OwnLogState.RollbackDetected() && view.HasAllOwnWrites() {
-		for log, had := range l.awaited {
-			if has := max(view.Local().AppliedEventCounts[log], l.forked[log]); has < had {
-				l.add(writeLoss{unrecoverable: had - has})
-			}
+	if len(l.awaited) == 0 {
+		return l.loss
+	}
+	ready, _ := l.tracker.Ready()
+	view, loss := l.tracker.View(), l.loss
+	for log, had := range l.awaited {
+		loss.missing += had - min(had, max(view.Local().AppliedEventCounts[log], l.forked[log]))
+	}
+	switch {
+	case view.Local().OwnLogState.RollbackDetected():
+	case view.HasAllOwnWrites():
+		if clear(l.awaited); loss.missing > 0 {
+			l.add(writeLoss{unrecoverable: loss.missing})
 		}
-		clear(l.awaited)
+	case ready:
+		return loss
 	}
 	return l.loss
 }
 
 func (l *lostWrites) problems() []region.Problem {
-	if loss := l.recentLoss(); loss.isPermanent() {
+	if loss := l.recentLoss(); loss.isProblem() {
 		return []region.Problem{{Kind: "lost-writes", Detail: loss.String(), Remedy: lossRemedy}}
 	}
 	return nil
@@ -187,7 +217,7 @@ func (l *lostWrites) run(ctx context.Context) error {
 
 func (l *lostWrites) log(loss writeLoss) {
 	switch {
-	case loss.isPermanent():
+	case loss.isProblem():
 		l.logger.Error(loss.String(), "remedy", lossRemedy)
 	case loss.returned > 0:
 		l.logger.Warn("writes that the database lacked were recovered; if one had an idempotency key, its retry applies twice", "writes", loss.returned)

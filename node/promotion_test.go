@@ -205,3 +205,27 @@ func TestStock_WaitsForALateConfirmation(t *testing.T) {
 	postUntilAccepted(t, w, "/counter/a/incr", "k")
 	waitStock(t, w, "us", "lamp", "20 10 0")
 }
+
+// The database returns to a state from before a second process took over, whose sales only an absent peer has (I18).
+func TestStock_FreezesWhenLostSalesArrive(t *testing.T) {
+	t.Parallel()
+	machine := ""
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.StoreDir += machine }})
+	openShop(t, w, 10)
+	w.Stop(t, "us")
+	w.DumpDatabase(t, "us")
+	machine = "-second"
+	w.Start(t, "us")
+	postUntilAccepted(t, w, "/stock/lamp/take", "second")
+	w.WaitConverged(t)
+	w.Stop(t, "us")
+	w.Stop(t, "eu")
+	w.Restore(t, "us")
+	w.Exec(t, "us", w.DatabaseName("us"), "update log_head set identity = ''") // A copy of the files keeps its identity.
+	machine = ""
+	w.Start(t, "us")
+	postUntilAccepted(t, w, "/counter/a/incr", "first")
+	waitStock(t, w, "us", "lamp", "20 10 0")
+	w.Start(t, "eu")
+	waitStock(t, w, "us", "lamp", "19 0 9")
+}

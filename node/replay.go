@@ -11,7 +11,9 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/watchdog"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/shipper"
 )
 
 var (
@@ -29,11 +31,11 @@ const (
 // must run before the shipper replaces the stream, which may have their only copy. It retries until every recoverable
 // entry is stored, or ctx ends. Meanwhile the region normally serves no clients (I13).
 func (n *Node) replayStream(ctx context.Context, currentLog crdt.Origin) {
-	s := &streamReplay{node: n, log: n.stream.Log(currentLog), currentLog: currentLog}
+	s := &streamReplay{node: n, log: n.stream.Log(currentLog), currentLog: currentLog, loop: n.watchdog.Loop(shipper.LoopName)}
 	wait, since := replayMinBackoff, time.Now()
 	for logged := false; ctx.Err() == nil; logged = true {
 		found := s.numRecovered
-		err := s.replayRemaining(ctx)
+		err := s.attempt(ctx)
 		if err == nil {
 			n.tracker.MarkStreamReplayed(currentLog, true)
 			break
@@ -66,6 +68,19 @@ type streamReplay struct {
 	log          Log
 	currentLog   crdt.Origin // the region's current log, whose entries are not replayed
 	numRecovered int
+	loop         *watchdog.Loop // that of the shipper, which waits for the replay
+}
+
+// attempt runs replayRemaining as a step of the loop. Waiting for a peer's entries or snapshot is not a failure.
+func (s *streamReplay) attempt(ctx context.Context) error {
+	s.loop.Begin()
+	err := s.replayRemaining(ctx)
+	if errors.Is(err, writer.ErrGap) || errors.Is(err, region.ErrUnavailable) && s.node.tracker.MayNeedSnapshot() {
+		s.loop.End(nil)
+	} else {
+		s.loop.End(err)
+	}
+	return err
 }
 
 // replayRemaining delivers the stream's entries that the database does not store yet.
@@ -112,6 +127,8 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 	}
 	log := run[0].Origin
 	before, _ := s.node.writer.LastStoredEntry(log)
+	s.loop.Pause() // The writer has its own heartbeat.
+	defer s.loop.Begin()
 	err := s.node.writer.Deliver(ctx, run)
 	peers := s.node.tracker.View().Peers()
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
@@ -130,6 +147,9 @@ func (s *streamReplay) deliver(ctx context.Context, run []*region.Entry) error {
 		return err
 	}
 	after, _ := s.node.writer.LastStoredEntry(log)
+	if after > before {
+		s.loop.End(nil)
+	}
 	s.numRecovered += int(after - before) //nolint:gosec // at most one batch of entries, so it fits an int
 	return nil
 }

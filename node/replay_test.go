@@ -20,7 +20,7 @@ import (
 // nothing is served before.
 func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.LoopStuckAfter = time.Second }})
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
 	w.Stop(t, "us")
@@ -50,7 +50,9 @@ func TestReplay_IsRepeatedUntilAllIsStored(t *testing.T) {
 		}
 		return ""
 	})
+	waitResponse(t, w, "us", "/metrics", 200, `pangea_loop_stuck{loop="shipper"} 1`)
 	w.Exec(t, "us", database, "drop trigger refuse on positions")
+	waitResponse(t, w, "us", "/metrics", 200, `pangea_loop_stuck{loop="shipper"} 0`)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return shows(t, w, "us", "/counter/a", "value", "310") })
 	w.HealAll(t)
 	w.WaitConverged(t)

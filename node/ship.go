@@ -105,7 +105,7 @@ const streamCheckPollInterval = 20 * time.Millisecond
 // (I14). origin is the database's current log, and head is the end of that log.
 //
 // If the stream cannot be read in time, it assumes a rollback. The region then starts a new epoch, and stops selling
-// the stock in its old escrow account.
+// the stock in its old escrow account. If the process has found all its commits, the writer first repeats the check.
 func (n *Node) checkStreamForRollback(ctx context.Context, origin crdt.Origin, head region.LogHead) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, streamCheckTimeout)
 	defer cancel()
@@ -120,9 +120,9 @@ func (n *Node) checkStreamForRollback(ctx context.Context, origin crdt.Origin, h
 			return recovery.StreamCheck{Rollback: recovery.Rollback{HighestKnownEpoch: tail.Origin.Epoch, Reason: why}, MatchesDatabase: whole, HoldsEarlierEpoch: behind}
 		}
 		if !poll.Sleep(ctx, replayMinBackoff) {
-			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",
+			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; if that lasts, it counts as a rollback",
 				region.EntryAttr(origin, head.Seq), "err", err)
-			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}
+			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}, Unreadable: true}
 		}
 	}
 }

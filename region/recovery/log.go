@@ -38,6 +38,8 @@ type LogMachine struct {
 	// checkedFlags holds the flags of the previous session, if this process has checked them and has made every commit
 	// since. Otherwise it is nil, and the stream must confirm the stored flags.
 	checkedFlags *PersistedFlags
+	// streamRetries counts the consecutive checks that were postponed because the stream was unreadable.
+	streamRetries int
 	// progressAtLastSessionClose holds the database's epoch and commit count when the previous session closed. A lower count after
 	// reconnecting reveals a rollback.
 	progressAtLastSessionClose CommitPosition
@@ -56,6 +58,9 @@ func (l LogMachine) Step(in LogInput) (LogMachine, WriterActions) {
 	case SessionClosed:
 		l.closeSession(in)
 	case Tick, WriteWaiting:
+		if l.postponeStreamCheck(in) {
+			break
+		}
 		a = l.checkForRollback(in)
 		a.StoreStreamID = in.StoredStreamID != in.StreamID
 	case Appending:

@@ -89,6 +89,7 @@ type Rollback struct {
 // StreamCheck is the result of comparing the database with the stream that the previous process left.
 type StreamCheck struct {
 	Rollback
+	Unreadable        bool // whether the rollback is only assumed, because the stream has not responded
 	MatchesDatabase   bool // whether the stream is intact, holds the current log, and is not ahead of the database
 	HoldsEarlierEpoch bool // whether the stream still holds an earlier epoch, as after a crash right after an epoch change
 }

@@ -12,6 +12,9 @@ import (
 // maxOwnSessions limits the remembered sessions whose first commit has an unknown outcome.
 const maxOwnSessions = 1024
 
+// maxStreamRetries limits the repeated checks of an unreadable stream. Together they outlast an election in a NATS cluster.
+const maxStreamRetries = 5
+
 // openSession handles a new database connection. The state is kept only if the database is the same, has lost no
 // commits, and was written by no other process. A moved database, such as a promoted standby, is verified again if it
 // has all commits of this process, and counts as rolled back otherwise.
@@ -56,6 +59,17 @@ func (l *LogMachine) closeSession(in LogInput) {
 		flags := in.StoredFlags
 		l.checkedFlags = &flags
 	}
+}
+
+// postponeStreamCheck reports whether the log stays unchecked for now, because an unreadable stream is the only sign of
+// a rollback. The check cannot be skipped: another process may have published entries that no peer has received yet.
+func (l *LogMachine) postponeStreamCheck(in LogInput) bool {
+	if l.State == StreamNotChecked && l.checkedFlags != nil && in.Stream.Unreadable && in.Rollback.Reason == "" && l.streamRetries < maxStreamRetries {
+		l.streamRetries++
+		return true
+	}
+	l.streamRetries = 0
+	return false
 }
 
 // trustedFlags returns the stored flags without those that a restore or a failover may have left outdated. A flag is

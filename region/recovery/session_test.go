@@ -71,3 +71,19 @@ func TestLog_OnlyTheLastStreamConfirmsTheDatabase(t *testing.T) {
 		}
 	}
 }
+
+func TestLog_ACompleteDatabaseWaitsForAnUnreadableStream(t *testing.T) {
+	started := process{stored: recovery.PersistedFlags{EscrowVerified: true}}
+	readable := recovery.LogInput{Event: recovery.Tick, Peers: recovery.PeerSurvey{AllPeersAccountedFor: true}}
+	unreadable := readable
+	unreadable.Stream = recovery.StreamCheck{Rollback: recovery.Rollback{Reason: "timeout"}, Unreadable: true}
+	p := started.after(recovery.LogInput{Event: recovery.EpochBegun}).close(1, 10).openMoved(2, 1, 10)
+	for range 5 {
+		p = p.after(unreadable)
+	}
+	restarted := started.after(recovery.LogInput{Event: recovery.SessionOpened})
+	got := []recovery.State{p.log.State, p.after(readable).log.State, p.after(unreadable).log.State, restarted.after(unreadable).log.State}
+	if want := "[unchecked verified rolled-back rolled-back]"; fmt.Sprint(got) != want || !p.stored.EscrowVerified {
+		t.Errorf("the states are %s, want %s; the flags are %+v", got, want, p.stored)
+	}
+}

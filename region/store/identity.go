@@ -37,17 +37,22 @@ func (w *Session) checkDatabaseIdentity(ctx context.Context) (err error) {
 		w.databaseMismatchReason = "the database is marked as an older copy"
 	case err == nil && !sameDatabase(was, is):
 		w.databaseMismatchReason = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
-		err = w.checkVoteOfMovedDatabase(ctx)
+		w.databaseMoved = true
+	}
+	if err == nil {
+		err = w.checkLastVote(ctx)
 	}
 	return wrapUnavailable("identify the database", err)
 }
 
-// checkVoteOfMovedDatabase checks that the database has this process's last vote. A standby can lack it although it has
-// all commits of the writer, because the election saves its votes on another connection (I10).
-func (w *Session) checkVoteOfMovedDatabase(ctx context.Context) error {
-	err := w.conn.QueryRow(ctx, "select coalesce(max(cycle), 0) >= $1 from vote", w.store.savedVoteRevision.Load()).Scan(&w.databaseMoved)
-	if !w.databaseMoved {
-		w.databaseMismatchReason += ", which lacks the region's last vote"
+// checkLastVote checks that the database has this process's last vote. A standby can lack it although it has
+// all commits of the writer, because the election saves its votes on another connection (I10). An unchanged identity
+// does not rule that out, because some servers hide their timeline.
+func (w *Session) checkLastVote(ctx context.Context) error {
+	var lost bool
+	err := w.conn.QueryRow(ctx, "select coalesce(max(cycle), 0) < $1 from vote", w.store.savedVoteRevision.Load()).Scan(&lost)
+	if lost {
+		w.databaseMismatchReason, w.databaseMoved = "the database lacks the region's last vote", false
 	}
 	return err
 }

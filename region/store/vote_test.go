@@ -33,6 +33,7 @@ func TestVote_OfAnOlderBuild(t *testing.T) {
 }
 
 // A moved database that lacks the last vote is an older copy, although it has all commits of the writer (I10).
+// The last identity matches every database.
 func TestVote_IsMissingInAMovedDatabase(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 4)
@@ -42,7 +43,7 @@ func TestVote_IsMissingInAMovedDatabase(t *testing.T) {
 		}
 	}
 	session.Close()
-	for i, change := range []string{"update log_head set identity = 'another'", "update vote set cycle = 1"} {
+	for i, change := range []string{"update log_head set identity = 'another'", "update vote set cycle = 1", "update log_head set identity = '///'"} {
 		exec(t, dsn, change)
 		session, err := s.AcquireWriterSession(t.Context(), 15*time.Second)
 		if err != nil {

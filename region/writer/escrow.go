@@ -45,14 +45,21 @@ func changesStock(e *region.Entry) bool {
 	return false
 }
 
-// detectLostEscrowAccounts reports a rollback if rows show stock in an escrow account that an earlier, lost database of this
-// region opened (I18). Two cases matter:
+// detectLostEscrowAccounts reports a rollback if rows show an escrow account that another database of this region has
+// used (I18). Three cases matter:
 //
 //   - The account has the same name as the current account. The region would sell its units a second time.
 //   - The account has a later epoch than the region. Peers would never recognize it as abandoned.
+//   - Another log has changed the current account. The region kept the account without knowing all its sales.
 func (w *Writer) detectLostEscrowAccounts(rows *state.Rows) {
 	own, present := w.session.Head().Origin, w.session.EscrowAccount().Name
 	for _, cell := range rows.Stock {
+		for line, total := range cell.New {
+			if line.Till == present && line.Log != own && total > cell.Old[line] {
+				w.ReportRollback(own, line.Log.Epoch, fmt.Sprintf("the database lacked a change that the log %s made to the escrow account %s", line.Log, present))
+				w.noteRecoveryEvent(recovery.RollbackHinted, w.session)
+			}
+		}
 		for account := range cell.New.Units() {
 			if account.Region == own.Region && account.Epoch > own.Epoch || account == present && account != w.escrowAccountInUse {
 				w.ReportRollback(own, account.Epoch, fmt.Sprintf("a stock has units in the escrow account %s, which a previous database of this region opened", account))

@@ -48,6 +48,11 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 	if head := w.session.Head(); verifies && w.ownLogRecovery.State.StreamUnchecked() {
 		stream = w.cfg.CheckStream(ctx, head.Origin, head.LogHead)
 	}
+	if stream.Unreadable { // Consecutive checks must not add up to the session's idle timeout.
+		if err := w.session.Ping(ctx); err != nil {
+			return err
+		}
+	}
 	view := w.tracker.View()
 	in := w.recoveryInput(event, w.session, view)
 	if verifies {
