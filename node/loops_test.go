@@ -34,7 +34,7 @@ func TestLoops_ThatHangOrKeepFailingAreReported(t *testing.T) {
 			waitResponse(t, w, "us", "/metrics", 200, fmt.Sprintf("pangea_loop_stuck{loop=%q} %d", name, value))
 		}
 	}
-	waitStuck(0, "bootstrap", "credentials", "election", "frozen_stock", "gc/expired", "reports", "shipper", "topology")
+	waitStuck(0, "bootstrap", "election", "frozen_stock", "gc/expired", "reports", "shipper", "topology")
 
 	release := w.LockTable(t, "us", "completeness")
 	waitStuck(1, "maintenance/completeness")
