@@ -9,6 +9,8 @@ import (
 	"net"
 	"net/http"
 	"time"
+
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // Request holds the parts of an HTTP request that are needed to authorize it.
@@ -178,4 +180,11 @@ func (r refusalReason) advice() string {
 		return "Use another certificate: this one or its authority has expired, was revoked, or is no longer trusted."
 	}
 	return "Send Authorization: Bearer TOKEN, the token as the password of Basic, or a client certificate."
+}
+
+// RequiredRole returns the role that a request needs, and whether other regions may send it. For a path without a rule,
+// knownPath is false and a default role is returned, so that only authorized callers see the 404.
+func RequiredRole(method, path string) (role Role, peersAllowed, knownPath bool) {
+	route, _ := contract.Match(method, path)
+	return route.Role(method), route.AllowsPeers, route.Root != ""
 }

@@ -6,27 +6,23 @@ import (
 	"strings"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
-// Role is a caller's level of privilege. Each role includes the privileges of the roles before it.
-type Role uint8
+// Role is a caller's level of privilege.
+type Role = contract.Role
 
 const (
-	RoleNone Role = iota
-	RoleReader
-	RoleWriter
-	RoleEraser
-	RoleOperator
-	RolePeer // pseudo-role for routes that only other regions may use
+	RoleNone     = contract.RoleNone
+	RoleReader   = contract.RoleReader
+	RoleWriter   = contract.RoleWriter
+	RoleEraser   = contract.RoleEraser
+	RoleOperator = contract.RoleOperator
+	RolePeer     = contract.RolePeer
 )
 
 // UserRoles returns the roles that users can have, least privileged first.
 func UserRoles() []Role { return []Role{RoleReader, RoleWriter, RoleEraser, RoleOperator} }
-
-// String returns the role's name as used in file names and responses.
-func (r Role) String() string {
-	return [...]string{"nobody", "reader", "writer", "eraser", "operator", "region"}[r]
-}
 
 // IdentityKind is the type of an Identity: a kind of server, or the name of a user's Role.
 type IdentityKind string

@@ -6,10 +6,13 @@ import (
 	"encoding/hex"
 	"fmt"
 	"net"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // NewFeedTicket returns an expiring credential for the change feed of exactly the given key prefixes. The ticket is signed
@@ -46,4 +49,45 @@ func (t *Trust) AuthorizeFeedTicket(accepted net.Conn, ticket string, prefixes [
 		}
 	}
 	return Caller{}, t.RefuseAsForbidden("Get a new ticket from GET /ticket. This one has expired, is for other prefixes, or was not made with a valid token.")
+}
+
+// feedTicketLifetime is how long a ticket grants access to the change feed. Tickets are reusable, because EventSource
+// reconnects with its original URL.
+const feedTicketLifetime = time.Hour
+
+// Ticket is the response to GET /ticket.
+type Ticket struct {
+	URL     string    `json:"url"` // path and query with which the client opens the change feed
+	Expires time.Time `json:"expires"`
+}
+
+// NewTicket returns the response to GET /ticket: a signed, expiring URL of the change feed. uri and authorization come
+// from the request, which must already be authorized. Without TLS there is no authentication, so the URL is not signed.
+func (t *Trust) NewTicket(uri string, authorization []byte) (Ticket, error) {
+	_, raw, _ := strings.Cut(uri, "?")
+	prefixes, after, err := contract.ParseChangesQuery(raw)
+	query, expires := url.Values{"prefix": prefixes}, time.Now().Add(feedTicketLifetime).UTC().Truncate(time.Second)
+	switch {
+	case err != nil:
+		return Ticket{}, err
+	case after != "":
+		return Ticket{}, contract.Malformed.WithDetail("Send only ?prefix= here, and append &after= to the URL in the response.")
+	case t.TLSEnabled() && len(authorization) == 0:
+		return Ticket{}, contract.Malformed.WithDetail("Send a token in Authorization, because a ticket is signed with it.")
+	case t.TLSEnabled():
+		query.Set("ticket", NewFeedTicket(authorization, prefixes, expires))
+	}
+	return Ticket{"/changes?" + query.Encode(), expires}, nil
+}
+
+// AuthorizeRequest authorizes a request. A change feed request with a ticket in its URI is authorized by that ticket, and any
+// other request by its credentials.
+func (t *Trust) AuthorizeRequest(r Request, uri []byte) (Caller, *Refusal) {
+	if r.Path == "/changes" {
+		_, raw, _ := strings.Cut(string(uri), "?")
+		if query, err := url.ParseQuery(raw); err == nil && query.Has("ticket") {
+			return t.AuthorizeFeedTicket(r.Conn, query.Get("ticket"), query["prefix"])
+		}
+	}
+	return t.Authorize(r)
 }
