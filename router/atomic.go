@@ -2,7 +2,6 @@ package router
 
 import (
 	"bytes"
-	"encoding/json"
 	"maps"
 	"net/http"
 	"net/url"
@@ -12,7 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // atomicity is the parsed value of a batch's query parameter "atomic".
@@ -48,21 +47,6 @@ func parseAtomicity(uri []byte) atomicity {
 	return nonAtomicBatch
 }
 
-// parseClaimOrReleaseOp returns the field "op" of one write in a batch, if the write claims or releases a handle (a
-// unique name). Otherwise it returns "".
-func parseClaimOrReleaseOp(text []byte) string {
-	if !bytes.Contains(text, []byte("handle.")) && !bytes.Contains(text, []byte(`\u`)) {
-		return ""
-	}
-	var members map[string]json.RawMessage
-	var op string
-	_ = json.Unmarshal(text, &members)
-	if _ = json.Unmarshal(members["op"], &op); strings.HasPrefix(op, "handle.") {
-		return op
-	}
-	return ""
-}
-
 // hasClaimThatPreventsDuplicates reports whether an atomic batch can safely be retried in another region. The batch
 // must claim a unique name and not otherwise write it, so that a second execution finds the name taken. The client must
 // not have set X-Only-Region.
@@ -72,11 +56,11 @@ func (f *proxyRequest) hasClaimThatPreventsDuplicates() bool {
 	}
 	claimed := map[string]bool{} // for each unique name, whether the batch claims it and has no other write of it
 	f.anyBodyLineMatches(func(text []byte) bool {
-		if op := parseClaimOrReleaseOp(text); op != "" {
-			name, ok := api.BatchLineKey(text)
+		if op := contract.PeekOperation(text); op.WritesHandle() {
+			name, ok := parseBatchLine(text).Key()
 			name = data.NormalizeHandleName(name)
 			_, again := claimed[name]
-			claimed[name] = ok && !again && op == "handle.put"
+			claimed[name] = ok && !again && op.Op == data.ClaimHandle
 		}
 		return false
 	})
@@ -115,8 +99,8 @@ func (f *proxyRequest) checkAtomicBatchResidency() bool {
 // batchLineProblem is an error response that identifies the refused write of an atomic batch by its line number.
 type batchLineProblem struct {
 	request.Problem
-	Line int    `json:"line"`
-	ID   string `json:"id,omitempty"`
+	Line int     `json:"line"`
+	ID   *string `json:"id,omitempty"`
 }
 
 // findPinnedKeyProblems returns error responses for up to two writes of a batch. One is for the first key that is
@@ -125,14 +109,13 @@ func (f *proxyRequest) findPinnedKeyProblems() (firstPinned, pinnedToSecondRegio
 	n := 0
 	f.anyBodyLineMatches(func(text []byte) bool {
 		n++
-		key, _ := api.BatchLineKey(text)
+		line := parseBatchLine(text)
+		key, _ := line.Key()
 		prefix, home := f.Pins().Find(key)
-		if home == "" || home == firstPinned.Home || parseClaimOrReleaseOp(text) != "" {
+		if home == "" || home == firstPinned.Home || line.Operation.WritesHandle() {
 			return false
 		}
-		var line struct{ ID string }
-		_ = json.Unmarshal(text, &line) // best effort: the id only labels the error response
-		p := batchLineProblem{pinnedKeyProblem(prefix, home), n, line.ID}
+		p := batchLineProblem{pinnedKeyProblem(prefix, home), n, line.Option("id")}
 		if firstPinned.Home == "" {
 			firstPinned = p
 			return false

@@ -1,21 +1,19 @@
 package router
 
 import (
-	"bytes"
 	"errors"
 	"net/http"
-	"strings"
 
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
 // authorize reports whether the client may use path, and writes the error response if not (I16). Regions rely on this
 // check, because they see the router's certificate and not the client's token.
-func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
+func (r *Router) authorize(req *fasthttp.RequestCtx, route *contract.Route, path string) bool {
 	head := &req.Request.Header
 	if !r.cfg.Trust.TLSEnabled() {
 		return true
@@ -24,14 +22,14 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	if r.allowedOrigins.IsPreflight(req) { // a preflight request has no credentials and no effect
 		return true
 	}
-	caller, why := api.AuthorizeRequest(r.cfg.Trust, trust.Request{
+	caller, why := r.cfg.Trust.AuthorizeRequest(trust.Request{
 		Conn: httpserver.AcceptedConn(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
-	if need, _, _ := trust.RequiredRole(string(head.Method()), path); why == nil && need != trust.RoleNone && caller.Region != "" {
+	if why == nil && route.Role(string(head.Method())) != trust.RoleNone && caller.Region != "" {
 		why = r.cfg.Trust.RefuseAsForbidden("Use a token: a region's certificate is accepted only by other regions, not by routers.")
 	}
 	if why == nil {
-		if strings.HasPrefix(path, "/console") || strings.HasPrefix(path, "/batch") {
+		if route.Routing == contract.RouterOnly || route.Kind == contract.Batch {
 			req.SetUserValue(trust.CallerContextKey{}, caller)
 		}
 		return true
@@ -48,7 +46,8 @@ func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 
 // authorizeLines is like authorize for the lines of a batch, some of which only operators may send.
 func (f *proxyRequest) authorizeLines() bool {
-	if !strings.HasPrefix(f.path, "/batch") || f.cfg.Trust.RoleFromContext(f.req) >= trust.RoleOperator {
+	role := f.cfg.Trust.RoleFromContext(f.req)
+	if f.route.Kind != contract.Batch || f.readOnly || role >= trust.RoleOperator {
 		return true
 	}
 	body, err := f.decompressedBody() // After other errors the region refuses the body too.
@@ -56,10 +55,12 @@ func (f *proxyRequest) authorizeLines() bool {
 		refuse(f.req, refusalForReadError(err))
 		return false
 	}
-	if !bytes.Contains(body, []byte(`.set"`)) || !f.anyBodyLineMatches(api.IsSetLine) {
-		return true
+	for text, rest := contract.CutLine(body); len(text) > 0; text, rest = contract.CutLine(rest) {
+		if op := contract.PeekOperation(text); op != nil && role < op.Role {
+			why := f.cfg.Trust.RefuseAsForbidden(contract.CheckRole(role, op.Op).Error())
+			refuse(f.req, refusal{why.Status, why.ProblemType, why.Detail})
+			return false
+		}
 	}
-	why := f.cfg.Trust.RefuseAsForbidden(api.SetNeedsOperator)
-	refuse(f.req, refusal{why.Status, why.ProblemType, why.Detail})
-	return false
+	return true
 }

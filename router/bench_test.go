@@ -10,7 +10,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/valyala/fasthttp"
 
+	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+	"github.com/pangea-db/pangea/tests/kit/trusttest"
 	"github.com/pangea-db/pangea/tests/kit/wiretest"
 )
 
@@ -90,4 +94,24 @@ func incoming() *fasthttp.RequestCtx {
 		panic(err)
 	}
 	return req
+}
+
+// BenchmarkBatchChecks is what the router may have to find out about a writer's batch of 1,000 lines.
+func BenchmarkBatchChecks(b *testing.B) {
+	top := trusttest.WithTLS(b, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "127.0.0.1:2", NATS: "127.0.0.1:3"}}, Pins: data.Pins{"own:": "us"}})
+	cfg := Config{Trust: trusttest.LoadCredentials(b, top, trust.Identity{Kind: trust.KindRouter, Name: "us"})}
+	line := `{"op":"profile.put","key":"user:123","value":{"name":"Ada Lovelace","mail":"ada@example.org"}}` + "\n"
+	f := &proxyRequest{Router: &Router{cfg: cfg, table: newRegionTable(cfg, top)}, req: incoming(), path: "/batch", body: []byte(strings.Repeat(line, 1000)), atomic: atomicBatch}
+	f.route, _ = contract.Match("POST", f.path)
+	f.req.SetUserValue(trust.CallerContextKey{}, trust.Caller{Role: trust.RoleWriter})
+	for name, check := range map[string]func() bool{
+		"roles": f.authorizeLines, "claims": f.hasClaimThatPreventsDuplicates, "pins": f.bodyHasPinnedKey, "conditions": f.isConditionalWrite,
+	} {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				check()
+			}
+		})
+	}
 }

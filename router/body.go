@@ -1,26 +1,31 @@
 package router
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/recordpath"
 	data "github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 const (
 	maxBodyBytes  = data.MaxTextEditBytes // the largest body of any single write, which is a text edit
-	maxBatchBytes = 8 << 20
+	maxBatchBytes = contract.MaxBatchBytes
 )
 
 // readBody buffers the whole request body, so that the request can be retried and a slow client does not tie up a
 // connection to a region.
-func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
+func readBody(req *fasthttp.RequestCtx, route *contract.Route) ([]byte, *refusal) {
+	limit, regionLimit := maxBodyBytes, route.Operation.MaxBytes()
+	if route.HasLines() {
+		limit, regionLimit = maxBatchBytes, maxBatchBytes
+	}
 	body, err := httpserver.ReadBody(req, nil, limit)
 	if err == nil {
 		return body, nil
@@ -30,18 +35,9 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	}
 	r := refusalForReadError(err)
 	if errors.Is(err, httpserver.ErrTooLarge) {
-		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", routeLimit(req, limit), maxBatchBytes)}
+		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", regionLimit, maxBatchBytes)}
 	}
 	return nil, &r
-}
-
-// routeLimit returns the size of the largest body that both the router, with the given limit, and a region accept.
-func routeLimit(req *fasthttp.RequestCtx, limit int) int {
-	if limit == maxBatchBytes {
-		return limit
-	}
-	path := recordpath.Parse(string(req.Method()), string(req.URI().PathOriginal()))
-	return api.BodyLimit(path.Root == "text" && path.Verb == "splice")
 }
 
 // refusalForReadError returns the error response for a request that could not be read completely.
@@ -57,4 +53,34 @@ func refusalForReadError(err error) refusal {
 		return refusal{408, "too-slow", "The client sent too little for too long. Send the request again, without pauses and at 1 KiB/s at least."}
 	}
 	return refusal{400, "malformed", fmt.Sprintf("Send a whole HTTP/1.1 request: %.200v.", err)}
+}
+
+// anyBodyLineMatches reports whether matches returns true for some line of the body. It also returns true if the body cannot be
+// decompressed.
+func (f *proxyRequest) anyBodyLineMatches(matches func(text []byte) bool) bool {
+	body, err := f.decompressedBody()
+	if err != nil {
+		return true
+	}
+	for text, rest := contract.CutLine(body); len(text) > 0; text, rest = contract.CutLine(rest) {
+		if matches(text) {
+			return true
+		}
+	}
+	return false
+}
+
+// decompressedBody returns the body as a region parses it.
+func (f *proxyRequest) decompressedBody() (body []byte, err error) {
+	body = f.body
+	if encoding := string(f.req.Request.Header.ContentEncoding()); encoding != "" && !strings.EqualFold(encoding, "identity") {
+		body, err = httpserver.Gunzip(f.req, nil, f.body, maxBatchBytes)
+	}
+	return bytes.TrimPrefix(body, []byte(contract.ByteOrderMark)), err
+}
+
+// parseBatchLine returns a line of a batch, which is empty if the line is malformed.
+func parseBatchLine(text []byte) *contract.Line {
+	line, _ := contract.ParseLine(new([]byte), text)
+	return &line
 }

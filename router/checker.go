@@ -13,7 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // healthChecker checks the health of one region, over the same network path that requests take.
@@ -93,13 +93,13 @@ func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
 	if err != nil {
 		return classifyFailure(err)
 	}
-	stopping := resp.Header.Get(api.StoppingHeader) != ""
-	p.table.followRegionDrain(p.regionIndex, resp.Header.Get(api.DrainHeader), stopping)
+	stopping := resp.Header.Get(contract.StoppingHeader) != ""
+	p.table.followRegionDrain(p.regionIndex, resp.Header.Get(contract.DrainHeader), stopping)
 	if p.table.lacksWorldData(p.regionIndex, resp.Header, sawWrites) {
 		return checkRefused, lacksDataReason
 	}
 	if resp.StatusCode == http.StatusOK || stopping {
-		if err := p.refreshPinnedPrefixes(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
+		if err := p.refreshPinnedPrefixes(ctx, resp.Header.Get(contract.PinsHeader)); err != nil {
 			return classifyFailure(err)
 		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))

@@ -3,7 +3,7 @@ package router
 import (
 	"net/http"
 
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // lacksDataReason is why a region for which lacksWorldData holds is not ready.
@@ -24,11 +24,11 @@ func (m *sharedState) hasSeenWrites() bool {
 func (w *regionTable) lacksWorldData(i int, header http.Header, sawWrites bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	r, empty := w.regions[i], header.Get(api.EmptyHeader)
+	r, empty := w.regions[i], header.Get(contract.EmptyHeader)
 	if empty == "" { // The region is not ready, or runs an older release.
 		return false
 	}
 	w.sawWrites = w.sawWrites || empty == "false"
-	r.lacksData = header.Get(api.AloneHeader) != "" && (r.lacksData || sawWrites && empty == "true")
+	r.lacksData = header.Get(contract.AloneHeader) != "" && (r.lacksData || sawWrites && empty == "true")
 	return r.lacksData
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // Each step is a health check of one region: its X-Empty, its X-Alone, and whether it must be avoided.
@@ -20,7 +20,7 @@ func TestEmpty_WhichRegionsAreAvoided(t *testing.T) {
 		w := &regionTable{sharedState: newSharedState(), regions: []*region{{}}}
 		for i, step := range strings.Fields(steps) {
 			f := strings.Split(step, ",")
-			if got := w.lacksWorldData(0, http.Header{api.EmptyHeader: f[:1], api.AloneHeader: f[1:2]}, w.hasSeenWrites()); got != (f[2] != "") {
+			if got := w.lacksWorldData(0, http.Header{contract.EmptyHeader: f[:1], contract.AloneHeader: f[1:2]}, w.hasSeenWrites()); got != (f[2] != "") {
 				t.Errorf("%s, step %d: avoided is %t", name, i, got)
 			}
 		}

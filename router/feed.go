@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -53,7 +53,7 @@ func (f *proxyRequest) admitChangeFeed() bool {
 // reject both parameters.
 func (f *proxyRequest) rewriteQueryForOlderBuilds() {
 	_, query, _ := strings.Cut(string(f.originalFeedURI), "?")
-	if prefixes, after, err := api.ParseChangesQuery(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
+	if prefixes, after, err := contract.ParseChangesQuery(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
 		f.req.Request.Header.SetRequestURI(request.Changes(prefixes, after).Path)
 	}
 }
@@ -61,7 +61,7 @@ func (f *proxyRequest) rewriteQueryForOlderBuilds() {
 // serveFeedAuthTicket responds to GET /ticket with a credential that a browser can put in the URL of a change feed. The
 // router issues it itself, because regions never see the client's token.
 func (f *proxyRequest) serveFeedAuthTicket() {
-	if ticket, err := api.NewTicket(f.cfg.Trust, string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
+	if ticket, err := f.cfg.Trust.NewTicket(string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
 		refuse(f.req, refusal{400, "malformed", err.Error()})
 	} else {
 		writeJSON(f.req, ticket)
@@ -137,7 +137,7 @@ func (p *feedBody) recheckAuthAndRegion() error {
 		return err
 	}
 	p.recheckedAt = time.Now()
-	if _, why := api.AuthorizeRequest(p.cfg.Trust, trust.Request{
+	if _, why := p.cfg.Trust.AuthorizeRequest(trust.Request{
 		Conn: httpserver.AcceptedConn(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
 	}, p.originalFeedURI); why != nil {
 		return errCredentialsInvalid

@@ -3,12 +3,10 @@ package router
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // errRegionBuildTooOld means that a request was not sent, because the region's build would misinterpret it.
@@ -35,6 +34,9 @@ func (f *proxyRequest) olderBuildRefusal(region string) refusal {
 		", and no other region can take the request. Repeat it when that region is upgraded."}
 }
 
+// maxScannedBodyBytes is the size above which asking a region for its format is cheaper than finding that of all lines.
+const maxScannedBodyBytes = 4 << 10
+
 // checkFormatSupported returns errRegionBuildTooOld if the region is too old for the request. It asks the region once per
 // connection, because a downgrade restarts the region and closes its connections. Behind a proxy that keeps connections
 // open, the health checks detect the downgrade instead.
@@ -43,18 +45,21 @@ func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 	if known >= format.Newest {
 		return nil
 	}
-	needs, checksLines := max(f.formatOfURL(), f.formatOfHeaders()), f.mayHaveNewerLines()
-	if needs <= known && !checksLines {
+	needs := max(f.formatOfURL(), f.formatOfHeaders())
+	isTooNewFor := func(v format.Version) bool {
+		return needs > v || f.route.HasLines() && f.anyBodyLineMatches(func(text []byte) bool {
+			needs = max(needs, f.formatOfLine(text))
+			return needs > v
+		})
+	}
+	askFirst := f.route.HasLines() && (len(f.body) > maxScannedBodyBytes || len(f.req.Request.Header.ContentEncoding()) > 0)
+	if !askFirst && !isTooNewFor(known) {
 		return nil
 	}
 	if err := u.queryFormatVersion(c, f.deadline); err != nil {
 		return err
 	}
-	lineIsTooNew := func(text []byte) bool {
-		needs = f.formatOfLine(parseLineOptions(text))
-		return needs > c.formatVersion
-	}
-	if needs > c.formatVersion || checksLines && c.formatVersion < format.Newest && f.anyBodyLineMatches(lineIsTooNew) {
+	if c.formatVersion < format.Newest && isTooNewFor(c.formatVersion) {
 		f.missingFormat = cmp.Or(needs, format.Newest) // a body that cannot be decompressed may need any format
 		return errRegionBuildTooOld
 	}
@@ -63,27 +68,24 @@ func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 
 // formatOfURL returns the format that a region needs for the method, path and query, or 0 if any will do.
 func (f *proxyRequest) formatOfURL() format.Version {
-	switch path := f.parsedPath(); {
-	case path.HasSlash(), path.Verb == "expire",
-		f.path == "/tags" && f.hasParameter("tags"),
-		f.path == "/conflicts" && f.hasParameter("class", "key", "prefix"),
-		path.Root == "tags" && path.Parts == 2 && f.hasParameter("limit", "after", "order", "has"):
-		return format.Conditional
-	case path.Root == "stock", path.Root == "release":
-		return format.Stock
-	case request.IsErasurePath(f.path):
-		return format.Erasure
+	needs := f.route.Format
+	switch {
+	case f.route.Operation != nil:
+		needs = max(needs, f.route.Operation.Format)
 	case f.atomic != nonAtomicBatch:
-		return format.Atomic
-	case f.req.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path):
-		return format.Deletion
+		needs = format.Atomic
+	case f.route.ParameterFormats != nil:
+		query, err := url.ParseQuery(f.rawQuery())
+		for name, since := range f.route.ParameterFormats {
+			if err != nil || query.Has(name) {
+				needs = max(needs, since)
+			}
+		}
 	}
-	return 0
-}
-
-func (f *proxyRequest) hasParameter(names ...string) bool {
-	query, err := url.ParseQuery(f.rawQuery())
-	return err != nil || slices.ContainsFunc(names, query.Has)
+	if f.parsedPath().HasSlash() {
+		return max(needs, format.Conditional)
+	}
+	return needs
 }
 
 // formatOfHeaders returns the format that a region needs for the headers. A read needs none: an older build ignores its
@@ -98,47 +100,26 @@ func (f *proxyRequest) formatOfHeaders() format.Version {
 	return f.headerOptions().format()
 }
 
-func (f *proxyRequest) formatOfLine(l lineOptions) format.Version {
-	switch {
-	case l.Limit != nil, l.After != nil, l.Order != nil, l.Has != nil, strings.HasSuffix(l.Op, ".expire"), strings.HasSuffix(l.Op, ".set"),
-		strings.HasPrefix(l.Op, "handle.") && f.atomic == nonAtomicBatch:
-		return format.Conditional
-	case strings.HasSuffix(l.Op, ".delete"):
-		return max(format.Deletion, l.format())
+func (f *proxyRequest) formatOfLine(text []byte) format.Version {
+	if f.route.Keys == contract.InReadLines {
+		return contract.ReadLineFormat(text)
 	}
-	return l.format()
-}
-
-// mayHaveNewerLines reports whether formatOfLine might require a format for a line of the body. It is a cheap substring
-// search with false positives, which avoids parsing most bodies.
-func (f *proxyRequest) mayHaveNewerLines() bool {
-	signs := []string{`\u`, `.delete"`, `xpire`, `.set"`, `_match"`, `handle.`}
-	if f.path == "/read" {
-		signs = []string{`\u`, `limit"`, `after"`, `order"`, `has"`}
-	} else if f.path != "/batch" {
-		return false
+	line, _ := contract.PeekLine(text)
+	if line.Operation == nil { // every build refuses the line
+		return 0
 	}
-	return len(f.req.Request.Header.ContentEncoding()) > 0 ||
-		slices.ContainsFunc(signs, func(sign string) bool { return bytes.Contains(f.body, []byte(sign)) })
+	needs := max(line.Operation.Format, lineOptions(line).format())
+	if line.Operation.WritesHandle() && f.atomic == nonAtomicBatch {
+		return max(needs, format.Conditional)
+	}
+	return needs
 }
 
 // writeOptions holds the conditions and the expiry of a write, from its headers or its line. Absent ones are nil.
-type writeOptions struct {
-	IfMatch     *string `json:"if_match"`
-	IfNoneMatch *string `json:"if_none_match"`
-	Expires     *string
-}
+type writeOptions struct{ IfMatch, IfNoneMatch, Expires *string }
 
-// lineOptions holds the members of a line of /batch or /read that not every build understands.
-type lineOptions struct {
-	writeOptions
-	Op                       string
-	Limit, After, Order, Has json.RawMessage
-}
-
-func parseLineOptions(text []byte) (l lineOptions) {
-	_ = json.Unmarshal(text, &l) // every build refuses a malformed line
-	return l
+func lineOptions(line contract.Line) writeOptions {
+	return writeOptions{line.Option("if_match"), line.Option("if_none_match"), line.Option("expires")}
 }
 
 func (f *proxyRequest) headerOptions() writeOptions {

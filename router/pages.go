@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -14,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
@@ -47,25 +46,20 @@ func (r *Router) serveLocalRoute(req *fasthttp.RequestCtx, path string) {
 
 // validateLocalRouteRequest checks a request that the router serves itself. If the request has an unsupported parameter
 // or header, it writes an error response and returns false.
-func validateLocalRouteRequest(req *fasthttp.RequestCtx) bool {
+func validateLocalRouteRequest(req *fasthttp.RequestCtx, route *contract.Route) bool {
 	uri, _ := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
-	err := api.CheckRouterRequest(&req.Request.Header, uri)
+	isWrite := !req.IsGet() && !req.IsHead()
+	err := route.CheckQuery(uri, isWrite)
+	for name, value := range req.Request.Header.All() {
+		if isWrite && contract.IsConditionalHeader(name, value) {
+			err = contract.Malformed.WithDetail("Leave out %.32s: this route evaluates no conditions.", name)
+			break
+		}
+	}
 	if err != nil {
 		refuse(req, refusal{400, "malformed", err.Error()})
 	}
 	return err == nil
-}
-
-// isRegionOnlyPath reports whether path is an internal route of regions, which the router must not expose to clients.
-//
-// A client could do harm with these routes. /snapshot holds a transaction open and delays log truncation. /reserve and
-// /give withhold a unique name or stock from other clients. /freeze and /drain are meant for one specific region, not the nearest.
-func isRegionOnlyPath(path string) bool {
-	switch path {
-	case "/snapshot", "/claim", "/reserve", "/settle", "/give", "/drain", request.FreezeStockPath:
-		return true
-	}
-	return strings.HasPrefix(path, "/log/")
 }
 
 // adaptHandler converts a net/http handler to a fasthttp handler. A streaming handler learns of a client's disconnect
@@ -74,7 +68,7 @@ func (r *Router) adaptHandler(h http.Handler) fasthttp.RequestHandler {
 	adapted := fasthttpadaptor.NewFastHTTPHandler(h)
 	return func(req *fasthttp.RequestCtx) {
 		defer r.recoverPanic(req, nil)
-		body, refusal := readBody(req, maxBodyBytes) // limit the body here, because fasthttp's net/http adapter does not
+		body, refusal := readBody(req, &contract.Route{}) // limit the body here, because fasthttp's net/http adapter does not
 		if refusal != nil {
 			refuse(req, *refusal)
 			return

@@ -2,52 +2,24 @@ package router
 
 import (
 	"bytes"
-	"encoding/json"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
-	"strings"
 
 	"github.com/google/uuid"
 
-	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/api"
-	"github.com/pangea-db/pangea/region/openapi"
+	"github.com/pangea-db/pangea/region/contract"
 )
-
-// findPinnedPrefix looks up whether the key in path is pinned to a region (I11). It returns the matching key prefix and
-// the region's name, or "" for both. It returns an error if the key is malformed.
-func findPinnedPrefix(pins data.Pins, path recordpath.Path) (prefix, homeRegion string, err error) {
-	if path.Root == data.Handle.String() || path.Root == "index" || path.Root == "conflicts" || path.Root == "erasures" && uuid.Validate(path.EscapedKey) == nil {
-		return "", "", nil // these routes have no key that could be pinned to a region
-	}
-	key, err := path.Key()
-	prefix, homeRegion = pins.Find(key)
-	return prefix, homeRegion, err
-}
-
-// patternsByRoute returns the route patterns of the OpenAPI description, such as "/counter/{key}/incr".
-func patternsByRoute() map[recordpath.Route]string {
-	var description struct{ Paths map[string]json.RawMessage }
-	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
-	known := map[recordpath.Route]string{}
-	for path := range description.Paths {
-		known[recordpath.Parse(http.MethodPost, path).Route] = path
-	}
-	return known
-}
 
 func (f *proxyRequest) parsedPath() recordpath.Path {
 	return recordpath.Parse(string(f.req.Method()), f.path)
 }
 
-func (f *proxyRequest) isIndexQuery() bool {
-	return f.parsedPath().Route == recordpath.Route{Root: "index", Parts: 2}
-}
+func (f *proxyRequest) isIndexQuery() bool { return f.route.Keys == contract.InIndexQuery }
 
 func (f *proxyRequest) rawQuery() string {
 	_, query, _ := bytes.Cut(f.req.Request.Header.RequestURI(), []byte("?"))
@@ -61,10 +33,15 @@ func (f *proxyRequest) checkPathKeyResidency() bool {
 		return true
 	}
 	path := f.parsedPath()
-	prefix, home, err := findPinnedPrefix(f.Pins(), path)
+	mayBeKey := f.route.Keys == contract.InSubject && uuid.Validate(path.EscapedKey) != nil // sent in place of an erasure's ID
+	if f.route.Keys != contract.InPath && !mayBeKey {
+		return true
+	}
+	key, err := path.Key()
+	prefix, home := f.Pins().Find(key)
 	switch home {
 	case "":
-		if err != nil || f.routePatterns[path.Route] == "" {
+		if err != nil || f.route.Pattern == "" {
 			f.restrictToOwnRegion()
 		}
 		return true
@@ -99,18 +76,19 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 	switch {
 	case len(f.Pins()) == 0:
 		return false
-	case f.path == "/batch":
+	case f.route.Keys == contract.InBatchLines:
 		return f.anyBodyLineMatches(func(text []byte) bool {
-			key, ok := api.BatchLineKey(text)
+			line := parseBatchLine(text)
+			key, ok := line.Key()
 			prefix, _ := f.Pins().Find(key)
-			return !ok || prefix != "" && parseClaimOrReleaseOp(text) == ""
+			return !ok || prefix != "" && !line.Operation.WritesHandle()
 		})
-	case f.path == "/read":
+	case f.route.Keys == contract.InReadLines:
 		return f.anyBodyLineMatches(func(text []byte) bool {
-			ref, ok := api.ParseBulkReadLine(text)
-			return !ok || f.Pins().IsPinned(ref.Class, ref.Key)
+			ref, _, err := contract.ParseReadLine(new([]byte), text)
+			return err != nil || f.Pins().IsPinned(ref.Class, ref.Key)
 		})
-	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
+	case f.route.Keys == contract.InSubject && (!f.readOnly || len(f.body) > 0):
 		return f.erasesPinnedKeys()
 	}
 	return false
@@ -118,8 +96,8 @@ func (f *proxyRequest) bodyHasPinnedKey() bool {
 
 func (f *proxyRequest) erasesPinnedKeys() bool {
 	body, err := f.decompressedBody()
-	subject, ok := api.ParseErasureSubject(body)
-	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
+	subject, parseErr := contract.ParseErasureSubject(body)
+	return err != nil || parseErr != nil || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
 		return f.Pins().IsPinned(data.Profile, key)
 	})
 }
@@ -134,10 +112,10 @@ func (f *proxyRequest) wouldViolateResidency(region string) bool {
 func (f *proxyRequest) filtersByPinnedKeys(region string) bool {
 	var prefixes []string
 	var err error
-	switch f.path {
-	case request.ChangesPath:
-		prefixes, _, err = api.ParseChangesQuery(f.rawQuery())
-	case "/conflicts":
+	switch f.route.Keys {
+	case contract.InFeedQuery:
+		prefixes, _, err = contract.ParseChangesQuery(f.rawQuery())
+	case contract.InFilter:
 		var query url.Values
 		query, err = url.ParseQuery(f.rawQuery())
 		prefixes = slices.Concat(query["key"], query["prefix"])
@@ -152,36 +130,14 @@ func (f *proxyRequest) listsPinnedKeys(region string) bool {
 	var r data.Range
 	var err error
 	if f.isIndexQuery() {
-		var q api.IndexRequest
-		q, err = api.ParseIndexRequest(f.table.topology.IndexDefinitions(), f.parsedPath().EscapedKey, f.rawQuery())
+		var q contract.IndexRequest
+		q, err = contract.ParseIndexRequest(f.table.topology.IndexDefinitions(), f.parsedPath().EscapedKey, f.rawQuery())
 		r = data.Range{Class: q.Class, Prefix: q.Prefix, After: q.CursorKey(q.Query.After)}
-	} else if class := data.ClassNamed(f.path[1:]); class != 0 && class.Pinnable() {
-		r, err = api.ParseListQuery(class, f.rawQuery())
+	} else if f.route.Keys == contract.InListQuery {
+		r, err = contract.ParseListQuery(f.route.Class, f.rawQuery())
 	} else {
 		return false
 	}
 	homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
 	return err != nil || f.Pins().IsPinned(r.Class, r.Prefix) || f.Pins().IsPinned(r.Class, r.After) || slices.Contains(homes, region)
-}
-
-// anyBodyLineMatches reports whether matches returns true for some line of the body. It also returns true if the body cannot be
-// decompressed.
-func (f *proxyRequest) anyBodyLineMatches(matches func(text []byte) bool) bool {
-	body, err := f.decompressedBody()
-	if err != nil {
-		return true
-	}
-	for text := range bytes.Lines(bytes.TrimPrefix(body, []byte("\ufeff"))) {
-		if len(bytes.TrimSpace(text)) > 0 && matches(text) {
-			return true
-		}
-	}
-	return false
-}
-
-func (f *proxyRequest) decompressedBody() ([]byte, error) {
-	if encoding := string(f.req.Request.Header.ContentEncoding()); encoding == "" || strings.EqualFold(encoding, "identity") {
-		return f.body, nil
-	}
-	return httpserver.Gunzip(f.req, nil, f.body, maxBatchBytes)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
@@ -37,7 +38,7 @@ func FuzzPinned(f *testing.F) {
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu", "u/eu/": "eu"},
 		Handles: topology.HandleSharding{Shards: 1, ShardsByHome: map[string]string{"us": "0"}},
 	}
-	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routePatterns: patternsByRoute()}
+	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world)}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {
 		var req fasthttp.RequestCtx
 		req.Init2(nil, nil, false)
@@ -65,6 +66,7 @@ func FuzzPinned(f *testing.F) {
 func mayLeave(f *proxyRequest) bool {
 	head := &f.req.Request.Header
 	_, f.path = httpserver.ParseRequestTarget(string(head.RequestURI()))
+	f.route, _ = contract.Match(string(head.Method()), f.path)
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = parseAtomicity(head.RequestURI())
 	}

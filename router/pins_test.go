@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -78,7 +79,7 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 		"": false, `{"key":"a"}`: false, `{"key":"a","value":"own:a"}` + "\r\n\n": false,
 		`{"key":"own:a"}`: true, `{"key":"a"}` + "\n" + `{"value":1,"key":"\u006fwn:a"}`: true, `{"key":"own:a"`: true,
 	} {
-		f := &proxyRequest{path: "/batch", Router: &Router{table: newRegionTable(Config{}, &topology.Topology{Pins: data.Pins{"own:": "us"}})}, req: incoming(), body: []byte(body)}
+		f := &proxyRequest{route: &contract.Route{Keys: contract.InBatchLines}, Router: &Router{table: newRegionTable(Config{}, &topology.Topology{Pins: data.Pins{"own:": "us"}})}, req: incoming(), body: []byte(body)}
 		if got := f.bodyHasPinnedKey(); got != want {
 			t.Errorf("%q: %v", body, got)
 		}

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // candidateRegion holds the properties of a region on which the routing choice depends.
@@ -114,6 +116,6 @@ func mayRetry(o attemptOutcome, safeToRetry bool, errorResponses int) bool {
 }
 
 // isReadOnly reports whether a request changes nothing, and so may be sent to several regions.
-func isReadOnly(method []byte, path string) bool {
-	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read" || path == "/erasures/preview"
+func isReadOnly(method []byte, route *contract.Route) bool {
+	return string(method) == http.MethodGet || string(method) == http.MethodHead || route.Kind == contract.ReadWithBody
 }

@@ -3,6 +3,8 @@ package router
 import (
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 func TestChoose(t *testing.T) {
@@ -72,7 +74,7 @@ func TestMayRepeat(t *testing.T) {
 		}
 	}
 	for method, want := range map[string]bool{"GET": true, "HEAD": true, "POST": false, "PUT": false, "DELETE": false, "PATCH": false} {
-		if got := isReadOnly([]byte(method), "/batch"); got != want {
+		if got := isReadOnly([]byte(method), &contract.Route{Kind: contract.Batch}); got != want {
 			t.Errorf("isReadOnly(%s) = %v", method, got)
 		}
 	}

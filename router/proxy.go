@@ -9,8 +9,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/trace"
 )
 
@@ -20,6 +19,7 @@ type proxyRequest struct {
 	req                 *fasthttp.RequestCtx
 	trace               *trace.Request // nil if the request is not traced
 	path                string         // the request path, still escaped
+	route               *contract.Route
 	startedAt           time.Time
 	body                []byte
 	readOnly            bool
@@ -56,23 +56,19 @@ func (f *proxyRequest) proxy() {
 		f.serveFeedAuthTicket()
 		return
 	}
-	if !f.checkPathKeyResidency() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitChangeFeed() {
+	if !f.checkPathKeyResidency() || f.route.Kind == contract.Feed && f.req.IsGet() && !f.admitChangeFeed() {
 		return
 	}
-	if strings.HasPrefix(f.path, "/release/") { // only one region may release frozen inventory, so do not fail over
+	if f.route.Routing == contract.OwnRegion {
 		f.restrictToOwnRegion()
 	}
-	limit := maxBodyBytes
-	if f.path == "/batch" || f.path == "/read" {
-		limit = maxBatchBytes
-	}
-	body, refusal := readBody(f.req, limit)
+	body, refusal := readBody(f.req, f.route)
 	if refusal != nil {
 		refuse(f.req, *refusal)
 		return
 	}
-	f.body, f.readOnly = body, isReadOnly(f.req.Method(), f.path)
-	if f.path == "/batch" && f.req.IsPost() {
+	f.body, f.readOnly = body, isReadOnly(f.req.Method(), f.route)
+	if f.route.Kind == contract.Batch && f.req.IsPost() {
 		f.atomic = parseAtomicity(f.req.Request.Header.RequestURI())
 	}
 	if f.authorizeLines() && f.checkAtomicBatchResidency() {
@@ -148,7 +144,7 @@ func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 			r.checkers[a.index].checkNow() // one failed connection among thousands is inconclusive, so run a health check
 		}
 	case outcomeNotReady:
-		if len(a.resp.Header.Peek(api.StoppingHeader)) > 0 {
+		if len(a.resp.Header.Peek(contract.StoppingHeader)) > 0 {
 			r.table.markStopping(a.index)
 			return
 		}

@@ -1,10 +1,6 @@
 package router
 
-import (
-	"strings"
-
-	"github.com/valyala/fasthttp"
-)
+import "github.com/valyala/fasthttp"
 
 // respond forwards a region's response to the client, or writes the router's own error if the attempt got no usable
 // response.
@@ -28,7 +24,7 @@ func (f *proxyRequest) respond(a *response) {
 // recordResponseVector records a response's version vector, to keep later reads monotonic. It skips responses about
 // unique names, because their vector comes from the name's leader and not from the responding region.
 func (f *proxyRequest) recordResponseVector(a *response) {
-	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == atomicBatch && a.resp.StatusCode() == fasthttp.StatusConflict
+	owners := f.route.RunsInOwnerRegion() || f.atomic == atomicBatch && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.versionVector(); v != nil && !owners {
 		f.table.recordServedVector(a.destination, v)
 	}

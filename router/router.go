@@ -16,8 +16,8 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/loopback"
-	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
@@ -31,7 +31,6 @@ type Router struct {
 	metrics        *metrics
 	localHandlers  map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
 	allowedOrigins httpserver.AllowedOrigins
-	routePatterns  map[recordpath.Route]string // the route patterns of the regions' API
 	tracer         *trace.Tracer
 	console        fasthttp.RequestHandler
 	responsePool   sync.Pool // holds *response values
@@ -62,7 +61,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	r.metrics = newMetrics(labelled, r.table.regions)
 	r.table.metrics = r.metrics
 	r.table.registerGauges(promauto.With(labelled))
-	r.routePatterns, r.tracer = patternsByRoute(), trace.New(cfg.Log.With("router", cfg.Region))
+	r.tracer = trace.New(cfg.Log.With("router", cfg.Region))
 	r.localHandlers, r.console = r.newLocalHandlers(reg), r.adaptHandler(cfg.Console)
 	r.responsePool.New = func() any { return &response{buffer: make([]byte, 32<<10), pool: &r.responsePool} }
 	for i := range r.table.regions {
@@ -83,7 +82,8 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 	if path == request.ChangesPath || path == "/ticket" {
 		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // copy the header now, because r.authorize deletes it
 	}
-	if !r.authorize(req, path) {
+	route, _ := contract.Match(string(req.Method()), path)
+	if !r.authorize(req, route, path) {
 		return
 	}
 	console := path == "/console" || strings.HasPrefix(path, "/console/")
@@ -97,14 +97,14 @@ func (r *Router) Handle(req *fasthttp.RequestCtx) {
 		return
 	}
 	if console && r.cfg.Console != nil {
-		if validateLocalRouteRequest(req) {
+		if validateLocalRouteRequest(req, route) {
 			r.console(req) // not counted in the request metrics, because a console stream may last for hours
 		}
 		return
 	}
-	f := &proxyRequest{Router: r, req: req, path: path, startedAt: time.Now(), servingRegionIndex: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
+	f := &proxyRequest{Router: r, req: req, path: path, route: route, startedAt: time.Now(), servingRegionIndex: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
 	r.table.activeRequests.Add(1)
-	f.route(console)
+	f.serve(console)
 	if r.allowedOrigins.IsPreflight(req) {
 		httpserver.AllowPreflight(req)
 	}
@@ -121,12 +121,12 @@ func isBrowserNavigation(req *fasthttp.RequestCtx) bool {
 	return html && (req.IsGet() || req.IsHead())
 }
 
-func (f *proxyRequest) route(isConsole bool) {
+func (f *proxyRequest) serve(isConsole bool) {
 	defer f.recoverPanic(f.req, f.trace)
-	path := f.path
-	own := isConsole || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || isRegionOnlyPath(path)
+	path, regionOnly := f.path, f.route.Routing == contract.NotRouted
+	own := isConsole || f.localHandlers[path] != nil || strings.HasPrefix(path, "/router/") || regionOnly
 	switch {
-	case (own && !isRegionOnlyPath(path) || path == readyPath) && !validateLocalRouteRequest(f.req):
+	case (own && !regionOnly || path == readyPath) && !validateLocalRouteRequest(f.req, f.route):
 	case path == readyPath && httpserver.ShuttingDown(f.streamsCtx):
 		refuse(f.req, refusal{503, "not-ready", "Try another router: this one is shutting down."})
 	case !own:
@@ -135,7 +135,7 @@ func (f *proxyRequest) route(isConsole bool) {
 		}
 	case strings.HasPrefix(path, drainPath):
 		f.serveDrain(f.req, strings.TrimPrefix(path, drainPath))
-	case !f.req.IsGet() && !f.req.IsHead() && !isRegionOnlyPath(path):
+	case !f.req.IsGet() && !f.req.IsHead() && !regionOnly:
 		f.req.Response.Header.Set("Allow", "GET, HEAD")
 		refuse(f.req, refusal{405, "wrong-method", "This route of the router is only read. Use GET."})
 	default:

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // reportsStale reports whether a response to /readyz says that the region cannot merge its peers' writes. Release 0.4
@@ -15,12 +15,12 @@ func reportsStale(header http.Header, body []byte) bool {
 	var readiness struct {
 		Stalled string `json:"stalled"`
 	}
-	return header.Get(api.StaleHeader) != "" || json.Unmarshal(body, &readiness) == nil && readiness.Stalled != ""
+	return header.Get(contract.StaleHeader) != "" || json.Unmarshal(body, &readiness) == nil && readiness.Stalled != ""
 }
 
 // refusedAsStale reports whether the region has refused the request, and cannot merge its peers' writes.
 func (a *response) refusedAsStale() bool {
-	return a.outcome == outcomeUnavailable && len(a.resp.Header.Peek(api.StaleHeader)) > 0
+	return a.outcome == outcomeUnavailable && len(a.resp.Header.Peek(contract.StaleHeader)) > 0
 }
 
 func (s *observedState) isStale() bool { return !s.lastStaleReport.IsZero() }
@@ -48,7 +48,7 @@ func (w *regionTable) recordStaleness(i int, stale bool, now time.Time) {
 // mayIgnoreRouterVector reports whether a stale region may serve the request without the writes that this router has seen
 // elsewhere. The conditions of a batch need those writes, because not all of its keys may be pinned.
 func (f *proxyRequest) mayIgnoreRouterVector() bool {
-	return (f.needsOwnRegion() || f.bodyHasPinnedKey()) && (f.path != "/batch" || !f.isConditionalWrite())
+	return (f.needsOwnRegion() || f.bodyHasPinnedKey()) && (f.route.Kind != contract.Batch || !f.isConditionalWrite())
 }
 
 // needsOwnRegion reports whether the request is known to be one that no other region may get. Pinned keys in a body

@@ -36,7 +36,7 @@ type observedState struct {
 	avoidedForLagUntil time.Time
 	outage             outage
 	pinnedPrefixes     data.Pins // the region-pinned key prefixes, as reported by this region
-	drainMark          *string   // the last api.DrainHeader; nil until the region has responded
+	drainMark          *string   // the last contract.DrainHeader; nil until the region has responded
 	lacksData          bool      // the last result of regionTable.lacksWorldData
 	lastStaleReport    time.Time // when the region last said that it cannot merge; zero once it counts as up to date
 	stopping           bool      // the region is shutting down, and is avoided like a drained one

@@ -6,7 +6,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/recordpath"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/trace"
 )
 
@@ -32,5 +32,6 @@ func (f *proxyRequest) traceResponse(status int) {
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
 	_, path := httpserver.ParseRequestTarget(string(req.Request.Header.RequestURI()))
-	return trace.RouteAttr(req.Method(), r.routePatterns[recordpath.Parse(string(req.Method()), path).Route])
+	route, _ := contract.Match(string(req.Method()), path)
+	return trace.RouteAttr(req.Method(), route.Pattern)
 }

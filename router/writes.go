@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // writeGroup counts writes in progress that were routed to one region, with no write to another region between them.
@@ -96,7 +97,10 @@ func (f *proxyRequest) endWrite() {
 // isConditionalWrite reports whether the request is a write with a condition in its headers or in a line of its body.
 func (f *proxyRequest) isConditionalWrite() bool {
 	return !f.readOnly && (f.headerOptions().isConditional() ||
-		f.mayHaveNewerLines() && f.anyBodyLineMatches(func(text []byte) bool { return parseLineOptions(text).isConditional() }))
+		f.route.Kind == contract.Batch && f.anyBodyLineMatches(func(text []byte) bool {
+			line, _ := contract.PeekLine(text)
+			return lineOptions(line).isConditional()
+		}))
 }
 
 func (m *sharedState) requiredVector(region string) crdt.Vector {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // An epoch time before 1973 or after 9999 is a duration, a placeholder, or in another unit.
@@ -33,7 +33,7 @@ func (r *record) setExpiry(text, epochUnit string) error {
 		r.expires = &time.Time{}
 		return nil
 	}
-	at, ok := api.ParseTime(text)
+	at, ok := contract.ParseTime(text)
 	if epochUnit != "" {
 		at, ok = parseEpoch(text, epochUnit)
 	}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 func TestReadTerms(t *testing.T) {
@@ -65,8 +65,8 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 	var sent []string
 	for _, o := range splitIntoErasureRequests(append(terms, terms[:10]...), pins) {
 		body := request.Erase(o.Prefixes, o.Keys).Body
-		subject, ok := api.ParseErasureSubject(body)
-		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {
+		subject, err := contract.ParseErasureSubject(body)
+		if err != nil || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {
 			t.Fatalf("an order of %s and %d bytes is wrong", o, len(body))
 		}
 		for _, term := range slices.Concat(subject.Prefixes, subject.Keys) {

@@ -16,7 +16,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/client"
-	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 const maxValueBytes = 4 << 20 // enough for the longest text
@@ -128,7 +128,7 @@ func (v *invocation) addWrites(batch *client.Batch, key, value string) error {
 }
 
 func parseExpiry(text string) ([]client.Option, error) {
-	at, isTime := api.ParseTime(text)
+	at, isTime := contract.ParseTime(text)
 	after, _ := time.ParseDuration(text)
 	if days, err := strconv.ParseUint(strings.TrimSuffix(text, "d"), 10, 16); err == nil && strings.HasSuffix(text, "d") {
 		after = time.Duration(days) * 24 * time.Hour

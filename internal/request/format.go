@@ -24,19 +24,14 @@ func ParseFormat(header string) format.Version {
 	return format.Version(min(max(n, 0), math.MaxUint8))
 }
 
-// DeletesRecord reports whether a request deletes a record, which older builds do not support. DELETE /handle/… does
-// not count: it releases a unique name, and every build supports it.
-func DeletesRecord(method, path string) bool {
-	return method == http.MethodDelete && !strings.HasPrefix(path, "/handle/")
-}
-
 // RequiredFormat returns the oldest data format version that supports the request, or 0 if every build supports it.
 func (r Request) RequiredFormat() format.Version {
 	isDuration := strings.TrimRight(r.Expires, "smhd") != r.Expires
 	if isDuration || r.IfMatchETag != "" || r.IfNoneMatch != "" {
 		return max(r.MinFormat, format.Conditional)
 	}
-	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
+	deletesRecord := r.Method == http.MethodDelete && !strings.HasPrefix(r.Path, "/handle/") // Every build can release a handle.
+	if r.Expires != "" || r.IfMatch || deletesRecord {
 		return max(r.MinFormat, format.Deletion)
 	}
 	return r.MinFormat
