@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/service"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/writer"
@@ -33,14 +34,14 @@ type Machine interface {
 // Store is the region's database. It is implemented by writer.Postgres.
 type Store interface {
 	writer.Store
-	api.Reader
+	service.Reader
 	handles.Reader
 	api.AuditReader
 	election.Store
 	eraser.Store
 	gc.Store
 	gc.IndexStore
-	api.IndexReader
+	service.IndexReader
 	ReadLog(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	RegisterAndListPeers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error

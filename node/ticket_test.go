@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/node"
-	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/trusttest"
@@ -39,7 +38,7 @@ func (w secureWorld) ticket(t *testing.T, address string) string {
 	t.Helper()
 	token := trusttest.Token(t, w.topo, trust.RoleReader)
 	status, body := w.withToken(t, token).ask(t, address, "GET /ticket?prefix=cart:&prefix=a%2Bb", "")
-	var ticket api.Ticket
+	var ticket trust.Ticket
 	if json.Unmarshal([]byte(body), &ticket) != nil || time.Until(ticket.Expires).Round(time.Minute) != time.Hour || strings.Contains(body, token) {
 		t.Fatalf("GET /ticket at %s: got %d %s", address, status, body)
 	}

@@ -11,7 +11,7 @@ import (
 // authorize authenticates the caller, and returns an error unless the caller's role permits the request (I16).
 func (c *httpCall) authorize(path string) error {
 	head := &c.req.Request.Header
-	caller, refusal := AuthorizeRequest(c.api.cfg.Trust, trust.Request{
+	caller, refusal := c.api.cfg.Trust.AuthorizeRequest(trust.Request{
 		Conn: httpserver.AcceptedConn(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if trust.ShouldClose(httpserver.AcceptedConn(c.req)) {

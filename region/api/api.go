@@ -11,48 +11,19 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/escrow"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/service"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
 )
-
-// Writer commits writes. After region.ErrUnavailable the write had no effect; after region.ErrUnknownOutcome it may have taken
-// effect.
-type Writer interface {
-	Do(ctx context.Context, w region.Write) (region.Result, error)
-	// DoAll commits writes in order per key, each with its own result or error.
-	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
-}
-
-// ReplicationProgress reports the replication progress of this region and its peers.
-type ReplicationProgress interface {
-	Vector() crdt.Vector
-	// DatabaseRollbackCount counts how often the database has lost applied log entries, as when a backup is restored.
-	DatabaseRollbackCount() uint64
-	// ShortenVector compacts a version vector that lists very many logs. A read that waits for the shorter vector sees the
-	// same writes as a read that waits for v.
-	ShortenVector(v crdt.Vector) crdt.Vector
-	WaitApplied(ctx context.Context, v crdt.Vector) error
-	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
-	// BeginSet and EndSet enclose writes that set counters and stock; see position.Tracker.BeginSet.
-	BeginSet(ctx context.Context) (blockingPeer string)
-	EndSet(inDoubt bool)
-	Reachable(region string) bool
-	// RegionExists returns false if no region of that name is known.
-	RegionExists(region string) bool
-	// WorldClock returns the cluster-wide time, which determines whether a record has expired.
-	WorldClock() time.Time
-	Ready() (ok bool, reason string)
-}
 
 // AuditReader reads the data with which operators verify replication: hashes of the stored records (digests), counts of
 // writes by outcome (the ledger), and writes that lost a conflict.
@@ -90,7 +61,7 @@ type Config struct {
 	MaxConcurrentBatches int
 	// OnStreamGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
 	OnStreamGap func(seq uint64)
-	// DrainFile, if set, keeps the value of DrainHeader across restarts.
+	// DrainFile, if set, keeps the value of contract.DrainHeader across restarts.
 	DrainFile string
 	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
 	Registerer prometheus.Registerer
@@ -119,10 +90,10 @@ func (c Config) withDefaults() Config {
 
 // Backends are the components of a region that the API calls to serve requests.
 type Backends struct {
-	Writer    Writer
-	Reader    Reader
-	Indexes   IndexReader
-	Positions ReplicationProgress
+	Writer    service.Writer
+	Reader    service.Reader
+	Indexes   service.IndexReader
+	Positions service.ReplicationProgress
 	Handles   *handles.Handles
 	Escrow    *escrow.Manager
 	Audit     AuditReader
@@ -155,13 +126,14 @@ type Backends struct {
 type API struct {
 	Backends
 	cfg               Config
-	routes            map[recordpath.Route]*resource
-	notFoundResource  *resource // placeholder under which requests without a route are counted
+	service           *service.Service
+	endpoints         map[*contract.Route]*endpoint
+	unknownEndpoint   *endpoint // counts the requests without a route
 	callPool          sync.Pool
 	deadlines         *deadlineCache
 	servingCtx        context.Context               // cancelled when the region begins to shut down
 	lastEncodedVector atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
-	drainMark         atomic.Value                  // the string for DrainHeader
+	drainMark         atomic.Value                  // the string for contract.DrainHeader
 	writes            writeAdmission
 	metrics           *metrics
 	tracer            *trace.Tracer
@@ -186,34 +158,12 @@ func New(cfg Config, backends Backends) *API {
 	mark, _ := os.ReadFile(cfg.DrainFile) // A region that was never drained has no file.
 	a.drainMark.Store(string(mark))
 	a.callPool.New = func() any { return &httpCall{api: a} }
-	a.routes, a.notFoundResource = a.buildRoutes(), &resource{responsesByStatusClass: a.metrics.responseCounters("other")}
+	a.service = &service.Service{Region: cfg.Region, Topology: cfg.Topology, Writer: a.Writer, Reader: a.Reader, Indexes: a.Indexes, Positions: a.Positions, Handles: a.Handles, Escrow: a.Escrow}
+	a.endpoints, a.unknownEndpoint = a.buildEndpoints(), &endpoint{Route: &contract.Route{}, responsesByStatusClass: a.metrics.responseCounters("other")}
 	return a
 }
 
 // auditTimeout bounds /digest, /ledger and /conflicts, which may read whole tables.
 const auditTimeout = time.Minute
 
-func (a *API) timeoutFor(op *operation) time.Duration {
-	if op.kind == kindAuditRead {
-		return auditTimeout
-	}
-	return a.cfg.RequestTimeout
-}
-
 func (a *API) peerNames() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
-
-// ServeRequest handles one HTTP request.
-func (a *API) ServeRequest(req *fasthttp.RequestCtx) {
-	c := a.beginCall(req, req.Time())
-	defer c.recoverPanic()
-	err := c.authorizeAndRoute()
-	if err == nil {
-		err = c.checkPreconditionsAndExecute()
-	}
-	if err != nil {
-		c.respondError(err)
-	}
-	if !c.streaming {
-		c.finish(false)
-	}
-}

@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
@@ -48,7 +49,7 @@ func parseDigestScope(query url.Values) (class region.Class, bucket int, err err
 }
 
 func (c *httpCall) getLedger() error {
-	c.setResponseVector(c.api.Positions.Vector())
+	c.setResponseVector(c.request.Vector)
 	rows, err := c.api.Audit.Ledger(c.ctx)
 	if err != nil {
 		return err
@@ -96,28 +97,16 @@ func (c *httpCall) getOpenAPIDocument() error {
 	return nil
 }
 
-// These response headers of /readyz let routers recognize an empty replacement of a region.
-const (
-	// EmptyHeader is "true" if the region has applied no write, and "false" otherwise.
-	EmptyHeader = "X-Empty"
-	// AloneHeader is present while the region's database has yet to catch up with any of its peers.
-	AloneHeader = "X-Alone"
-)
-
 func (c *httpCall) setDataHeaders() {
-	c.req.Response.Header.Set(EmptyHeader, strconv.FormatBool(crdt.Vector{}.Covers(c.api.Positions.Vector())))
+	c.req.Response.Header.Set(contract.EmptyHeader, strconv.FormatBool(crdt.Vector{}.Covers(c.api.Positions.Vector())))
 	if c.api.Alone != nil && c.api.Alone() {
-		c.req.Response.Header.Set(AloneHeader, "true")
+		c.req.Response.Header.Set(contract.AloneHeader, "true")
 	}
 }
 
-// StaleHeader marks the responses to /readyz, and the problem "unavailable", of a region that serves reads but cannot
-// merge the writes of its peers. Routers then prefer other regions.
-const StaleHeader = "X-Stale"
-
 func (c *httpCall) setStaleHeader() {
 	if c.api.CannotMerge != nil && c.api.CannotMerge() {
-		c.req.Response.Header.Set(StaleHeader, "true")
+		c.req.Response.Header.Set(contract.StaleHeader, "true")
 	}
 }
 
@@ -125,7 +114,7 @@ func (c *httpCall) setStaleHeader() {
 func (c *httpCall) getReadiness() error {
 	c.setFormatVersionHeader()
 	if mark := c.api.drainMark.Load().(string); mark != "" {
-		c.req.Response.Header.Set(DrainHeader, mark)
+		c.req.Response.Header.Set(contract.DrainHeader, mark)
 	}
 	unreachable := slices.DeleteFunc(c.api.peerNames(), c.api.Positions.Reachable)
 	ok, reason := c.api.Positions.Ready()
@@ -149,4 +138,17 @@ func (c *httpCall) getReadiness() error {
 		Unreachable []string `json:"silent"`
 		Stalled     string   `json:"stalled,omitempty"`
 	}{c.api.cfg.Region, true, len(unreachable) > 0 && len(unreachable) == len(c.api.peerNames()), unreachable, stalled})
+}
+
+func (c *httpCall) setPinsHeader() {
+	if digest := c.api.cfg.Topology().Pins.Digest(); digest != "" {
+		c.req.Response.Header.Set(contract.PinsHeader, digest)
+	}
+}
+
+func (c *httpCall) getWorld() error {
+	return c.respondJSON(struct {
+		region.WorldStatus
+		Pins region.Pins `json:"pins,omitempty"`
+	}{c.api.WorldStatus(), c.api.cfg.Topology().Pins})
 }

@@ -3,17 +3,18 @@ package api
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"io"
 	"net/http"
-	"slices"
+	"strconv"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
+	"github.com/pangea-db/pangea/region/service"
 )
 
 const (
-	maxBatchBytes = 8 << 20 // size limit of a batch's body
 	maxBatchLines = 100_000
 	// batchLinesPerCommit is the number of batch lines that are committed together as one chunk. A chunk's results are sent
 	// before the next chunk is committed.
@@ -33,14 +34,8 @@ func (c *httpCall) postBatch() error {
 	if atomic {
 		return b.serveAtomic()
 	}
-	if err := b.acquireCommitSlot(); err != nil {
+	if err := b.commitFirstChunk(); err != nil {
 		return err
-	}
-	c.responseVector = &encodedVector{}
-	b.parseNextChunk(batchLinesPerCommit)
-	if b.commitChunk(); b.chunkIsRefused {
-		c.responseVector = nil
-		return errTooManyBatches()
 	}
 	c.setHeaders(http.StatusOK, contentNDJSON)
 	if len(b.unparsedBody) > 0 {
@@ -62,32 +57,29 @@ func (c *httpCall) checkBatchLineCount() error {
 // batchRequest is the state of a POST /batch request in progress.
 type batchRequest struct {
 	*httpCall
-	atomic          bool        // whether the lines are written all or nothing
-	unparsedBody    []byte      // part of the request body that is not parsed yet
-	parsedLineCount int         // number of lines parsed so far
-	chunkIsRefused  bool        // whether the writer has refused chunkLines as overload
-	refusal         error       // if set, the error of all further lines, which must not overtake those that have failed
-	chunkLines      []batchLine // the group of batch lines that is being committed
+	atomic          bool   // whether the lines are written all or nothing
+	unparsedBody    []byte // part of the request body that is not parsed yet
+	parsedLineCount int    // number of lines parsed so far
+	batch           service.Batch
+	chunkLines      []service.Line // the group of batch lines that is being committed
 }
 
 // parseNextChunk parses up to n further non-blank lines of the request body into b.chunkLines, and reports whether there
 // were any. In a plain batch three handle lines count as one, because each chunk of them costs a round trip between regions.
 func (b *batchRequest) parseNextChunk(n int) bool {
 	if b.chunkLines = b.chunkLines[:0]; b.chunkLines == nil {
-		b.chunkLines = make([]batchLine, 0, min(n, 1+bytes.Count(b.unparsedBody, []byte{'\n'})))
+		b.chunkLines = make([]service.Line, 0, min(n, 1+bytes.Count(b.unparsedBody, []byte{'\n'})))
 	}
 	pace := pacer{turns: b.api.bulkTurns}
 	defer pace.end()
 	for handleLines := 0; len(b.unparsedBody) > 0 && len(b.chunkLines)-handleLines*2/3 < n; {
 		var text []byte
-		text, b.unparsedBody, _ = bytes.Cut(b.unparsedBody, []byte{'\n'})
-		if text = bytes.TrimSpace(text); len(text) > 0 {
-			pace.step()
-			b.chunkLines = append(b.chunkLines, b.parseLine(text))
-			b.parsedLineCount++
-			if !b.atomic && b.chunkLines[len(b.chunkLines)-1].isHandle() {
-				handleLines++
-			}
+		text, b.unparsedBody = contract.CutLine(b.unparsedBody) // The body is trimmed, so there is a line.
+		pace.step()
+		b.chunkLines = append(b.chunkLines, b.parseLine(text))
+		b.parsedLineCount++
+		if !b.atomic && b.chunkLines[len(b.chunkLines)-1].IsHandle() {
+			handleLines++
 		}
 	}
 	return len(b.chunkLines) > 0
@@ -102,14 +94,6 @@ func (b *batchRequest) streamResults(w io.Writer) error {
 		}
 		if !b.parseNextChunk(batchLinesPerCommit) {
 			return b.setVersionTrailer()
-		}
-		if b.refusal == nil {
-			b.refusal = b.acquireCommitSlot()
-		}
-		if b.refusal != nil {
-			b.failLines(b.refusal, true)
-			b.encodeResults()
-			continue
 		}
 		b.commitChunk()
 	}
@@ -126,63 +110,40 @@ func (b *batchRequest) setVersionTrailer() error {
 	return nil
 }
 
-// commitChunk commits the parsed lines, encodes their results, and releases the semaphore that limits concurrent batch
-// commits.
-func (b *batchRequest) commitChunk() {
+// commitFirstChunk parses and commits the first lines, and encodes their results. After an error nothing was written.
+func (b *batchRequest) commitFirstChunk() error {
+	if err := b.acquireCommitSlot(); err != nil {
+		return err
+	}
 	defer b.releaseCommitSlot()
-	b.renewDeadline()
-	endSets := b.prepareSets()
-	defer endSets()
-	writes := make([]region.Write, 0, len(b.chunkLines))
-	var claims []region.Write
-	for _, l := range b.chunkLines {
-		if l.err == nil && l.isHandle() {
-			claims = append(claims, l.write)
-		} else if l.err == nil {
-			l.write.AwaitsReplication, l.write.ContinuesBatch = b.options.ack.needsPeers(), b.parsedLineCount > len(b.chunkLines)
-			writes = append(writes, l.write)
+	b.parseNextChunk(batchLinesPerCommit)
+	b.batch = service.Batch{Request: &b.request, Front: b}
+	if overloaded := b.batch.WriteEach(b.chunkLines); overloaded {
+		return errTooManyBatches()
+	}
+	b.responseVector = &encodedVector{}
+	b.encodeResults()
+	return nil
+}
+
+// commitChunk commits the parsed lines of a batch that has begun, and encodes their results.
+func (b *batchRequest) commitChunk() {
+	if b.batch.Refusal == nil {
+		if b.batch.Refusal = b.acquireCommitSlot(); b.batch.Refusal == nil {
+			defer b.releaseCommitSlot()
 		}
 	}
-	if len(writes) > 0 {
-		b.commitWrites(writes)
-	}
-	if b.chunkIsRefused = b.writerRefusedAll(); b.chunkIsRefused {
-		b.refusal = region.ErrOverloaded
-	}
-	if len(claims) > 0 {
-		b.commitHandles(claims)
-	}
+	b.batch.WriteEach(b.chunkLines)
 	b.encodeResults()
 }
 
-func (b *batchRequest) renewDeadline() {
-	b.ctx = b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.options.ackTimeout, time.Now()))
+// StepContext implements service.Front.
+func (b *batchRequest) StepContext() context.Context {
+	return b.trace.AddToContext(b.api.deadlines.withTimeout(b.api.cfg.RequestTimeout+b.request.AckTimeout, time.Now()))
 }
 
-// commitHandles has the owners decide the valid handle lines of the current chunk, each as a single request.
-func (b *batchRequest) commitHandles(claims []region.Write) {
-	results, errs := make([]region.Result, len(claims)), slices.Repeat([]error{b.refusal}, len(claims))
-	if b.refusal == nil {
-		results, errs = b.api.Handles.ClaimOrReleaseEach(b.ctx, claims, b.forwardedHeaders(), b.handleAckOptions())
-	}
-	i := 0
-	for n := range b.chunkLines {
-		if l := &b.chunkLines[n]; l.err == nil && l.isHandle() {
-			l.write, l.result = claims[i], results[i]
-			l.err = cmp.Or(errs[i], b.problemForHandleOutcome(l.write.Key, l.result, claimOrRelease{l.write.Op, l.write.Value}))
-			i++
-		}
-	}
-}
-
-// failLines sets err on each line of the current chunk that has no error yet, and on handle lines only if handlesToo.
-func (b *batchRequest) failLines(err error, handlesToo bool) {
-	for n := range b.chunkLines {
-		if l := &b.chunkLines[n]; l.err == nil && (handlesToo || !l.isHandle()) {
-			l.err = err
-		}
-	}
-}
+// Metadata implements service.Front.
+func (b *batchRequest) Metadata() map[string][]string { return b.forwardedHeaders() }
 
 func (b *batchRequest) encodeResults() {
 	b.responseBody = b.responseBody[:0]
@@ -195,20 +156,92 @@ func (b *batchRequest) encodeResults() {
 	}
 }
 
-func (b *batchRequest) commitWrites(writes []region.Write) {
-	results, errs := b.api.Escrow.SellEach(b.ctx, writes, time.Now().Add(b.options.ackTimeout), b.api.Writer.DoAll)
-	b.renewDeadline() // A chunk that makes progress may have outlived the deadline.
-	b.refusal = region.RefusalAfter(errs[len(errs)-1])
-	entries, i := crdt.Vector{}, 0
-	for n := range b.chunkLines {
-		if l := &b.chunkLines[n]; l.err == nil && !l.isHandle() {
-			if l.result, l.err = results[i], explainMissingRecord(&l.write, errs[i]); l.err == nil {
-				b.addEntriesToReplicate(entries, &l.result)
-			}
-			i++
+// maxUnthrottledBatchBytes is the body size up to which a batch is exempt from the limit on concurrent batches. Larger
+// batches are limited because a parsed batch takes about twenty times as much memory as its body.
+const maxUnthrottledBatchBytes = 4 << 10
+
+// acquireCommitSlot acquires the semaphore that limits concurrent batch commits. The semaphore is released after each
+// chunk of lines, so that a slow client does not hold it. A small batch does not need it.
+func (b *batchRequest) acquireCommitSlot() error {
+	if len(b.body) <= maxUnthrottledBatchBytes {
+		return nil
+	}
+	wait := maxWaitOfBegunBatch
+	if b.parsedLineCount == 0 {
+		wait = b.api.cfg.RequestTimeout / 5 // A router in front must not time out.
+	}
+	ctx := b.api.deadlines.withTimeout(wait, time.Now())
+	select {
+	case b.api.batchSlots <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return errTooManyBatches()
+	}
+}
+
+func errTooManyBatches() error {
+	return problemBusy.withDetail("Nothing was written: too many batches at once, try again in a second.")
+}
+
+func (b *batchRequest) releaseCommitSlot() {
+	if len(b.body) > maxUnthrottledBatchBytes {
+		<-b.api.batchSlots
+	}
+}
+
+// parseLine parses and validates one line of the batch.
+func (b *batchRequest) parseLine(raw []byte) (l service.Line) {
+	switch l.ID, l.Write, l.Err = contract.ParseWrite(&b.compactBody, raw, &b.options.RecordOptions); {
+	case l.Err != nil, b.atomic: // An atomic batch has one idempotency key, and not one for each line.
+	case b.options.Condition.IsSet() && !l.Write.Class().Deletable():
+		l.Err = problemMalformed.withDetail(`Leave out If-Match and If-None-Match, which do not apply to handles and stock, and send "if_match" or "if_none_match" in the lines that need them.`)
+	default:
+		l.Write.Idempotency = b.lineIdempotency(l.ID, raw, &l.Write)
+	}
+	return l
+}
+
+// lineIdempotency derives the idempotency key of one batch line from the batch's key and the line's ID. The ID defaults
+// to the line's index. The result is zero if the batch has no key.
+func (b *batchRequest) lineIdempotency(id string, raw []byte, w *region.Write) region.Idempotency {
+	if b.options.idempotency.Key == "" {
+		return region.Idempotency{}
+	}
+	if id == "" {
+		id = strconv.Itoa(b.parsedLineCount)
+	}
+	return region.Idempotency{Key: b.options.idempotency.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Flags: w.RequestFlags()}
+}
+
+// appendResult appends the result of the batch line l to the response. The version vector in that result includes the
+// writes of all earlier lines too.
+func (b *batchRequest) appendResult(l *service.Line) {
+	l.Err = cmp.Or(explainMissingRecord(&l.Write, l.Err), b.problemForHandleOutcome(l.Write.Key, l.Result, &l.Write))
+	out := append(b.responseBody, '{')
+	if l.Err != nil {
+		out = b.appendProblem(out, b.asProblem(l.Err))
+	} else {
+		out = strconv.AppendInt(append(out, `"status":`...), int64(successStatus(l.Result.Outcome)), 10)
+	}
+	if l.ID != "" {
+		out = appendJSONString(append(out, `,"id":`...), l.ID)
+	}
+	if l.Err == nil {
+		out = appendETag(appendWriteResult(out, l.Write.Op, &l.Result), l.Result.ETag)
+		if l.IsHandle() && !b.atomic {
+			out = b.appendHandle(append(out, ','), l.Write.Key, l.Result.Value)
+		}
+		if l.Result.Replayed {
+			out = append(out, `,"replayed":true`...)
 		}
 	}
-	if err := b.waitStoredByPeers(entries); err != nil {
-		b.failLines(err, false)
+	if shown := b.responseVector.vector; !shown.Covers(l.Result.Vector) {
+		shown = shown.Clone()
+		shown.Join(l.Result.Vector)
+		b.setResponseVector(shown)
 	}
+	if l.Err == nil || b.responseVector.headerValue != "" {
+		out = b.appendVersionVector(out, 0)
+	}
+	b.responseBody = append(out, '}', '\n')
 }

@@ -7,18 +7,8 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 )
-
-// byteOrderMark is the UTF-8 BOM, which some Windows editors put at the start of a file.
-var byteOrderMark = []byte("\ufeff")
-
-// BodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
-func BodyLimit(isTextEdit bool) int {
-	if isTextEdit {
-		return region.MaxTextEditBytes
-	}
-	return maxBodyBytes
-}
 
 // readBody reads the whole body into c.body and decompresses it. limit applies both before and after decompression.
 func (c *httpCall) readBody(limit int) error {
@@ -40,7 +30,7 @@ func (c *httpCall) readBody(limit int) error {
 			return err
 		}
 	}
-	c.body = bytes.TrimPrefix(c.body, byteOrderMark)
+	c.body = bytes.TrimPrefix(c.body, []byte(contract.ByteOrderMark))
 	return nil
 }
 
@@ -79,7 +69,7 @@ func requestOverMemoryBudgetProblem() error {
 // responseOverMemoryBudgetProblem returns the error for a request that was executed, but whose response exceeds the server's
 // memory budget.
 func (c *httpCall) responseOverMemoryBudgetProblem() error {
-	if c.op.kind < kindBatch {
+	if c.route.Kind < contract.Batch {
 		return requestOverMemoryBudgetProblem()
 	}
 	return problemUnknownOutcome.withDetail("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
@@ -98,7 +88,7 @@ func (c *httpCall) setIdempotencyHashFor(requestLine string) {
 	if c.options.idempotency.Key != "" {
 		c.options.idempotency.Hash = region.Checksum{}.Next([]byte(requestLine)).Next(c.body)
 		var w region.Write
-		c.options.copyTo(&w)
+		c.options.CopyTo(&w)
 		c.options.idempotency.Flags = w.RequestFlags()
 	}
 }

@@ -3,7 +3,6 @@ package api
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"io"
 	"maps"
@@ -14,35 +13,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/feed"
 )
-
-// maxWatchedPrefixes limits the key prefixes of one change feed request.
-const maxWatchedPrefixes = 100
-
-// ParseChangesQuery returns the key prefixes and the resume position in the query of GET /changes. The default prefix
-// is "". The parameter lastEventId overrides "after", because EventSource polyfills append it when they reconnect.
-func ParseChangesQuery(raw string) (prefixes []string, after string, err error) {
-	query, err := parseQuery(raw)
-	if err != nil {
-		return nil, "", err
-	}
-	for name := range query {
-		if !slices.Contains([]string{"prefix", "after", "lastEventId", "ticket", "_"}, name) {
-			return nil, "", problemMalformed.withDetail("The feed has the parameters prefix, after, lastEventId and ticket, not %.32q.", name)
-		}
-	}
-	prefixes = query["prefix"]
-	switch {
-	case len(query["after"]) > 1 || len(query["lastEventId"]) > 1:
-		return nil, "", problemMalformed.withDetail("Send ?after= and ?lastEventId= at most once each.")
-	case len(prefixes) > maxWatchedPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isValidName(p) }):
-		return nil, "", problemMalformed.withDetail("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxWatchedPrefixes, maxNameBytes)
-	case len(prefixes) == 0:
-		prefixes = []string{""}
-	}
-	return prefixes, cmp.Or(query.Get("lastEventId"), query.Get("after")), nil
-}
 
 // getChanges streams the change feed until the client disconnects or the region ends the stream.
 func (c *httpCall) getChanges() error {
@@ -57,7 +30,7 @@ func (c *httpCall) getChanges() error {
 	if !httpserver.BeginStream(c.req, 1) {
 		return problemBusy.withDetail("The region has too many watchers. Try again in a second, here or in another region.")
 	}
-	c.waitUntilCursorApplied(cursor)
+	_ = c.request.WaitApplied(c.api.servingCtx, cursor) // A timeout only repeats events that the client has seen elsewhere.
 	w := c.api.Feed.Watch(prefixes)
 	c.cleanup, w.HeartbeatsAsEvents = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(contentEventStream))
 	if err := c.resumeWatcher(w, cursor); err != nil {
@@ -79,8 +52,7 @@ func (c *httpCall) parseWatchRequest() (prefixes []string, cursor crdt.Vector, e
 	if !head.IsHTTP11() {
 		return nil, nil, problemMalformed.withDetail("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
 	}
-	_, query, _ := strings.Cut(c.uri, "?")
-	prefixes, after, err := ParseChangesQuery(query)
+	prefixes, after, err := contract.ParseChangesQuery(c.rawQuery())
 	if after = cmp.Or(string(head.Peek("Last-Event-ID")), after); err != nil || after == "" {
 		return prefixes, nil, err
 	}
@@ -88,16 +60,6 @@ func (c *httpCall) parseWatchRequest() (prefixes []string, cursor crdt.Vector, e
 		return nil, nil, problemMalformed.withDetail("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
 	}
 	return prefixes, cursor, nil
-}
-
-// waitUntilCursorApplied waits briefly until this region has applied the entries that the client has already seen elsewhere.
-// Otherwise the feed would deliver them again.
-func (c *httpCall) waitUntilCursorApplied(cursor crdt.Vector) {
-	if !c.api.Positions.Vector().Covers(cursor) {
-		ctx, cancel := context.WithTimeout(c.api.servingCtx, c.options.minVectorTimeout)
-		defer cancel()
-		_ = c.api.Positions.WaitApplied(ctx, cursor) // A timeout only causes duplicate events.
-	}
 }
 
 func (c *httpCall) resumeWatcher(w *feed.Watcher, cursor crdt.Vector) error {
@@ -138,5 +100,16 @@ func (c *httpCall) checkWatchStillAllowed(prefixes []string, pins region.Pins) e
 	if !maps.Equal(pins, c.pinsOverlapping(prefixes)) {
 		return errors.New("the pins have changed")
 	}
-	return cmp.Or(c.authorize("/changes"), c.checkReady())
+	if err := cmp.Or(c.authorize("/changes"), c.checkReady()); err != nil {
+		return c.asProblem(err) // The last event of the feed has the detail.
+	}
+	return nil
+}
+
+func (c *httpCall) getFeedTicket() error {
+	ticket, err := c.api.cfg.Trust.NewTicket(c.uri, c.req.Request.Header.Peek("Authorization"))
+	if err != nil {
+		return err
+	}
+	return c.respondJSON(ticket)
 }

@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/service"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
 // alwaysRollingBack reports one more rollback of the database each time that it is asked.
 type alwaysRollingBack struct {
-	api.ReplicationProgress
+	service.ReplicationProgress
 	count atomic.Uint64
 }
 

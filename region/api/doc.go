@@ -1,19 +1,15 @@
-// Package api is a region's HTTP interface: it turns requests into reads and region.Write values, and the results into
-// JSON. It holds no state but buffers, and contains no merge logic.
+// Package api is a region's HTTP interface: a handler parses a request with package contract, calls package service,
+// and renders the result as JSON. It holds no state but buffers.
 //
 //	server.go      the server's limits, and requests that cannot be read
-//	routes.go      the table of operations
+//	routes.go      the handler of each route
 //	call.go        one request: what is checked, in which order
 //	deadlines.go   request timeouts
 //	options.go     the headers that set options: vector, acknowledgement, waits
-//	parameters.go  the query: what is refused, and what is ignored
-//	dates.go       the formats of an expiry
 //	body.go        the body: its size and compression
-//	document.go    strict JSON parsing
-//	input.go       the members of a body
-//	commit.go      a write, and the wait for peers to store it
-//	response.go    JSON encoding
-//	stream.go      streamed responses
+//	records.go     reading a record
+//	write.go       writing a record
+//	response.go    JSON encoding, and streamed responses
 //	problem.go     all error responses
 //
 // The rest is one file for each group of operations.
@@ -25,9 +21,7 @@
 // to a 500.
 //
 // A response includes the effects of at least the writes in its version vector (the header X-Version-Vector, and
-// version_vector in the body). To ensure that, a read takes the vector before it reads the row, and a write returns the
-// vector of its commit. For a text record the vector is exact, because edits give character offsets within that
-// version.
+// version_vector in the body); see service.Request.
 //
 // # Failures
 //

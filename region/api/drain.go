@@ -1,18 +1,14 @@
 package api
 
 import (
+	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/atomicfile"
-)
-
-const (
-	// DrainHeader is the /readyz response header with the last order to /drain: "true" or "false", and its time. Routers
-	// follow each order once.
-	DrainHeader = "X-Drained"
-	// StoppingHeader marks the 503 responses to /readyz and to writes of a region that is shutting down, but still replicates.
-	StoppingHeader = "X-Stopping"
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // setDrained serves POST and DELETE of /drain.
@@ -31,4 +27,34 @@ func (c *httpCall) setDrained() error {
 	}
 	c.api.drainMark.Store(mark)
 	return c.respondJSON(map[string]any{"region": c.api.cfg.Region, "drained": c.req.IsPost()})
+}
+
+// writeAdmission counts the writes in progress, so that a stopping region knows when its last one has ended.
+type writeAdmission struct {
+	stopped    atomic.Bool
+	inProgress atomic.Int64
+}
+
+// StopWrites makes the API refuse all further writes, and waits for those in progress. It returns an error if ctx ends
+// first. Reads are still served.
+func (a *API) StopWrites(ctx context.Context) error {
+	a.writes.stopped.Store(true)
+	return poll.Until(ctx, 5*time.Millisecond, func() (bool, error) { return a.writes.inProgress.Load() == 0, nil })
+}
+
+// admitWrite counts the call as a write in progress until it finishes, or refuses it after StopWrites.
+func (c *httpCall) admitWrite() error {
+	writes := &c.api.writes
+	writes.inProgress.Add(1) // This comes first, so that StopWrites sees the write or the write sees StopWrites.
+	if writes.stopped.Load() {
+		writes.inProgress.Add(-1)
+		return c.refuseAsStopping()
+	}
+	c.isAdmittedWrite = true
+	return nil
+}
+
+func (c *httpCall) refuseAsStopping() error {
+	c.req.Response.Header.Set(contract.StoppingHeader, "true")
+	return problemNotReady.withDetail("Try another region: this one is shutting down.")
 }

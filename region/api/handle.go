@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -9,33 +10,33 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/handles"
 )
 
 func (c *httpCall) getHandle(query url.Values) error {
 	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
-		if err := c.waitForMinVector(); err != nil {
-			return err
-		}
-		if err := c.useStoredHandleSpelling(c.key); err != nil {
-			return err
-		}
-		held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
-		return c.failIfRolledBack(c.respondWithHandleResult(held, err))
+		return c.request.View(c.ctx, func() error {
+			if err := c.useStoredHandleSpelling(c.key); err != nil {
+				return err
+			}
+			held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
+			return c.respondWithHandleResult(&region.Write{}, held, err)
+		})
 	case "", "strong":
-		return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) { return c.api.Handles.Get(c.ctx, c.key, peers) })
+		return c.serveInOwnerRegion(region.Write{})
 	default:
 		return problemMalformed.withDetail("Use ?consistency=strong, the default, or ?consistency=eventual.")
 	}
 }
 
 func (c *httpCall) putHandle() error {
-	claimant, err := c.parseNameFromBody("claimant")
+	w, err := c.route.Operation.ParseBody(&c.compactBody, c.body)
 	if err != nil {
 		return err
 	}
-	return c.claimOrReleaseHandle(region.ClaimHandle, claimant)
+	return c.serveInOwnerRegion(w)
 }
 
 func (c *httpCall) deleteHandle(query url.Values) error {
@@ -43,40 +44,20 @@ func (c *httpCall) deleteHandle(query url.Values) error {
 		return problemMalformed.withDetail("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
 	}
 	claimant := query.Get("claimant")
-	if !isValidName(claimant) {
-		return problemUnprocessable.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", maxNameBytes)
+	if !contract.IsValidName(claimant) {
+		return problemUnprocessable.withDetail("Send ?claimant= as 1 to %d bytes of UTF-8 without control characters.", contract.MaxNameBytes)
 	}
-	return c.claimOrReleaseHandle(region.ReleaseHandle, claimant)
+	return c.serveInOwnerRegion(region.Write{Op: region.ReleaseHandle, Value: claimant})
 }
 
-func (c *httpCall) query() (url.Values, error) {
-	_, raw, _ := strings.Cut(c.uri, "?")
-	return parseQuery(raw)
-}
-
-func parseQuery(raw string) (url.Values, error) {
-	query, err := url.ParseQuery(raw)
-	if err != nil {
-		return nil, problemMalformed.withDetail("Percent-encode the query: %v.", err)
-	}
-	return query, nil
-}
-
-func (c *httpCall) claimOrReleaseHandle(op region.Op, claimant string) error {
-	c.claimOrRelease = claimOrRelease{op, claimant}
-	return c.serveInOwnerRegion(func(peers handles.AckOptions) (region.Result, error) {
-		return c.api.Handles.ClaimOrRelease(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.options.idempotency}, peers)
-	})
-}
-
-// serveInOwnerRegion calls serve if this region owns the requested handle (unique name), and otherwise forwards the request
-// to the owning region. It retries while ownership is changing.
-func (c *httpCall) serveInOwnerRegion(serve func(handles.AckOptions) (region.Result, error)) error {
+// serveInOwnerRegion commits w, or reads the handle (unique name) if w is zero, if this region owns it. Otherwise it
+// forwards the request to the owning region. It retries while ownership is changing.
+func (c *httpCall) serveInOwnerRegion(w region.Write) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
 		err := c.useStoredHandleSpelling(asked)
 		if err == nil {
-			err = c.serveOrForward(forwarded, serve)
+			err = c.serveOrForward(forwarded, w)
 		}
 		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.startedAt) {
 			return err
@@ -102,23 +83,28 @@ func (c *httpCall) useStoredHandleSpelling(requestedName string) error {
 
 // serveOrForward serves a request for a unique name, or forwards it to the region that owns the name. A request is
 // forwarded a second time only if its sender asked for a relay.
-func (c *httpCall) serveOrForward(forwarded bool, serve func(handles.AckOptions) (region.Result, error)) error {
+func (c *httpCall) serveOrForward(forwarded bool, w region.Write) (err error) {
 	isRelay := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
 	if (!forwarded || isRelay) && !c.api.Handles.Owns(c.key) {
 		return c.forwardToOwner(isRelay)
 	}
-	if err := c.waitForMinVector(); err != nil {
+	if err := c.request.WaitForMinVector(c.ctx); err != nil {
 		return err
 	}
-	result, err := serve(c.handleAckOptions())
+	var result region.Result
+	if w.Key, w.Idempotency = c.key, c.options.idempotency; w.Op == 0 {
+		result, err = c.api.Handles.Get(c.ctx, c.key, c.request.HandleAck())
+	} else {
+		result, err = c.api.Handles.ClaimOrRelease(c.ctx, w, c.request.HandleAck())
+	}
 	if at := result.Position; forwarded && at.Seq > 0 {
 		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
 	}
-	return c.respondWithHandleResult(result, err)
+	return c.respondWithHandleResult(&w, result, err)
 }
 
 func (c *httpCall) forwardToOwner(isRelay bool) error {
-	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(isRelay), c.key, c.options.maxWait())
+	reply, err := c.api.Handles.Forward(c.ctx, c.forwardedRequest(isRelay), c.key, c.request.MaxWait())
 	if err != nil {
 		return err
 	}
@@ -157,18 +143,15 @@ func (c *httpCall) relayReply(reply handles.OwnerResponse, headers ...string) {
 }
 
 // respondWithHandleResult responds with the result of reading, claiming or releasing a handle (unique name).
-func (c *httpCall) respondWithHandleResult(r region.Result, err error) error {
+func (c *httpCall) respondWithHandleResult(w *region.Write, r region.Result, err error) error {
 	if r.Vector != nil {
 		c.setCommitHeaders(r.Vector, r.Replayed)
 	}
-	if err != nil {
-		return err
-	}
-	if err := c.problemForHandleOutcome(c.key, r, c.claimOrRelease); err != nil {
+	if err := cmp.Or(err, c.problemForHandleOutcome(c.key, r, w)); err != nil {
 		return err
 	}
 	c.responseBody = c.appendHandle(append(c.responseBody[:0], '{'), c.key, r.Value)
-	return c.finishJSONResponse(successStatus(r.Outcome))
+	return c.finishJSONResponse(successStatus(r.Outcome), region.Handle)
 }
 
 // appendHandle appends the JSON members "name", "claimant" and "owner", without a leading comma.
@@ -188,24 +171,14 @@ func successStatus(outcome region.Outcome) int {
 	return http.StatusOK
 }
 
-func (c *httpCall) handleAckOptions() handles.AckOptions {
-	return handles.AckOptions{AllPeers: c.options.ack == ackAll, Timeout: c.options.ackTimeout}
-}
-
-// claimOrRelease is a request to claim or release a handle (unique name).
-type claimOrRelease struct {
-	op       region.Op
-	claimant string
-}
-
 // problemForHandleOutcome returns a 409 error if the unique name is taken, a 404 if it is unclaimed, and otherwise nil.
-func (c *httpCall) problemForHandleOutcome(name string, r region.Result, requested claimOrRelease) error {
+func (c *httpCall) problemForHandleOutcome(name string, r region.Result, w *region.Write) error {
 	switch r.Outcome {
 	case region.HandleTaken:
 		p := problemHandleTaken.withDetail("Choose another handle, or let its holder release it.")
-		if requested.op == region.ReleaseHandle {
-			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", requested.claimant)
-		} else if requested.claimant == r.Value {
+		if w.Op == region.ReleaseHandle {
+			p = problemHandleTaken.withDetail("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", w.Value)
+		} else if w.Value == r.Value {
 			p = problemHandleTaken.withDetail("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
 		}
 		p.ownerRegion, p.currentClaimant = c.api.Handles.Owner(name), r.Value

@@ -10,7 +10,9 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/index"
+	"github.com/pangea-db/pangea/region/service"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
@@ -92,7 +94,7 @@ func TestIndex_Queries(t *testing.T) {
 }
 
 func TestIndex_CursorKey(t *testing.T) {
-	var r api.IndexRequest
+	var r contract.IndexRequest
 	r.Definition = defineIndex(t, "i", "profile", "a:number", "b")
 	for _, n := range []int{0, 1, 511, 512, 513} {
 		for _, number := range []string{"0", "1" + strings.Repeat("7", n), "-1" + strings.Repeat("7", n)} {
@@ -106,7 +108,7 @@ func TestIndex_CursorKey(t *testing.T) {
 
 // failingIndex is an index whose counts fail with err.
 type failingIndex struct {
-	api.IndexReader
+	service.IndexReader
 	err error
 }
 

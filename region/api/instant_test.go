@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
 )
 
@@ -31,7 +32,8 @@ func newInstantAPI(b *testing.B) *api.API {
 		})
 	}
 	h := handles.New(handles.Config{Region: "us", Topology: world}, handles.Dependencies{Writer: i, Reader: i, Positions: i})
-	return api.New(api.Config{Region: "us", Topology: world, Registerer: prometheus.NewRegistry()}, api.Backends{
+	top := world() // Building it for each call would account for most allocations.
+	return api.New(api.Config{Region: "us", Topology: func() *topology.Topology { return top }, Registerer: prometheus.NewRegistry()}, api.Backends{
 		Writer: i, Reader: i, Positions: i, Handles: h, Audit: i, ReadLog: i.Log, WriteSnapshot: i.Snapshot, Status: i.Status, Escrow: i.EscrowManager(),
 	})
 }

@@ -1,152 +1,67 @@
 package api
 
 import (
-	"cmp"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
+	"github.com/pangea-db/pangea/region/index"
+	"github.com/pangea-db/pangea/region/service"
 )
 
-const (
-	defaultPageSize       = "100"
-	maxRecordsPerResponse = 1000    // maximum number of records in a list page or in POST /read
-	maxListBytes          = 1 << 20 // response size at which a list page is cut off
-	maxSkippedRowsPerPage = 10_000  // a list page is cut off after skipping this many expired or deleted rows
-)
-
-// routesForListing returns, for each data class, the GET route that lists its records.
-func routesForListing() (routes []route) {
-	for _, class := range region.Classes() {
-		routes = append(routes, route{"GET", "/" + class.String(), kindList, func(c *httpCall) error { return c.listRecords(class) }})
-	}
-	return routes
-}
-
-// listRecords responds with one page of the records of the given data class.
-func (c *httpCall) listRecords(class region.Class) error {
-	_, query, _ := strings.Cut(c.uri, "?")
-	r, err := ParseListQuery(class, query)
+// listRecords responds with one page of the records of a data class.
+func (c *httpCall) listRecords() error {
+	r, err := contract.ParseListQuery(c.route.Class, c.rawQuery())
 	if err != nil {
 		return err
 	}
-	r.Now, r.MaxSkippedRows = c.api.Positions.WorldClock(), maxSkippedRowsPerPage
-	page, err := c.api.Reader.List(c.ctx, r, maxListBytes)
+	page, err := c.request.List(c.ctx, r)
 	if err != nil {
 		return err
 	}
 	c.setResponseVector(page.Vector)
 	c.responseBody = c.appendPageOfRecords(append(c.responseBody[:0], '{'), r, page)
-	if class.Pinnable() {
+	if r.Class.Pinnable() {
 		c.responseBody = c.appendPrefixesPinnedElsewhere(c.responseBody, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
-	c.responseBody = append(c.appendVersionVectorForClass(c.responseBody, class), '}')
-	c.send(http.StatusOK, contentJSON)
-	return nil
+	return c.finishJSONResponse(http.StatusOK, r.Class)
 }
 
-// ParseListQuery parses the query string of a list request. An empty parameter takes its default.
-func ParseListQuery(class region.Class, raw string) (r region.Range, err error) {
-	query, err := parseQuery(raw)
-	if err = cmp.Or(err, checkListParameters(query)); err != nil {
-		return r, err
-	}
-	descending, err := parseOrder(query.Get("order"))
-	if err != nil {
-		return r, err
-	}
-	limit, err := strconv.Atoi(cmp.Or(query.Get("limit"), defaultPageSize))
-	if err != nil || limit < 1 || limit > maxRecordsPerResponse {
-		return r, problemMalformed.withDetail("Use a ?limit= from 1 to %d, and send a page's next as ?after= for more.", maxRecordsPerResponse)
-	}
-	r = region.Range{Class: class, Prefix: query.Get("prefix"), After: query.Get("after"), Descending: descending, Limit: limit}
-	if class == region.Handle {
-		r.Prefix = region.NormalizeHandleName(r.Prefix)
-	}
-	if text := query.Get("tags"); text != "" {
-		n, err := strconv.Atoi(text)
-		if r.TagLimit = &n; err != nil || n < 0 || n > maxTagsPerPage || class != region.Tags {
-			return r, problemMalformed.withDetail("Use ?tags= only in GET /tags, with the number of tags to show of each set: 0 to %d.", maxTagsPerPage)
-		}
-	}
-	return r, nil
-}
-
-func parseOrder(order string) (descending bool, err error) {
-	if order = strings.ToLower(order); order != "" && order != "asc" && order != "desc" {
-		return false, problemMalformed.withDetail("Use the order asc, the default, or desc.")
-	}
-	return order == "desc", nil
-}
-
-// checkListParameters rejects unknown and repeated parameters. If ?next= were ignored, for example, a client would get
-// the first page forever. The cache buster ?_= is allowed.
-func checkListParameters(query url.Values) error {
-	for name, values := range query {
-		switch {
-		case !slices.Contains([]string{"prefix", "after", "limit", "order", "tags", "_"}, name):
-			return problemMalformed.withDetail("A list has the parameters prefix, after, limit, order and tags, not %.32q.", name)
-		case len(values) > 1 || values[0] != "" && !isValidName(values[0]):
-			return problemMalformed.withDetail("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxNameBytes)
-		}
-	}
-	return nil
-}
-
-// appendPageOfRecords appends a page of records as the JSON member "items", followed by the pagination cursor. It omits
-// leftover records whose keys are now pinned to another region.
+// appendPageOfRecords appends a page of records as the JSON member "items", followed by the cursor.
 func (c *httpCall) appendPageOfRecords(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
-	comma := ""
 	pace := pacer{turns: c.api.bulkTurns}
 	defer pace.end()
 	for i, item := range page.Items {
 		pace.step()
-		b = growForLines(b, i, len(page.Items))
-		if len(b) > maxListBytes {
+		if b = growForLines(b, i, len(page.Items)); len(b) > service.MaxPageBytes {
 			page.Next = page.Items[i-1].Key
 			break
 		}
-		if c.api.checkRecordResidency(item.Ref) == nil {
-			b = appendJSONString(append(append(b, comma...), `{"key":`...), item.Key)
-			if b = c.appendRecordJSON(b, &item); r.TagLimit != nil {
-				b = appendSizeAndNext(b, &item)
-			}
-			b, comma = append(b, '}'), ","
+		if b = c.appendRecordJSON(appendJSONString(append(b, `{"key":`...), item.Key), &item); r.TagLimit != nil {
+			b = appendSizeAndNext(b, &item)
 		}
+		b = append(b, "},"...)
 	}
-	if b = append(b, ']'); page.Next == "" {
-		return b
-	}
-	return c.appendNextPageCursor(b, r, page.Next)
+	return c.endItems(b, page.Next, region.Ref{Class: r.Class, Key: page.Next})
 }
 
-// appendNextPageCursor appends the pagination cursor for a page that ends at key. If that key is pinned to another
-// region, it must not be revealed, so the cursor points to the end of the pinned prefix.
-func (c *httpCall) appendNextPageCursor(b []byte, r region.Range, key string) []byte {
-	prefix, home := c.api.cfg.Topology().Pins.Find(key)
-	switch {
-	case home == "" || !r.Class.Pinnable():
-		return appendJSONString(append(b, `,"next":`...), key)
-	case home == c.api.cfg.Region:
-	case r.Descending:
-		key = prefix
-	default:
-		key = maxKeyWithPrefix(prefix)
+// endItems closes an array whose elements each end with a comma, and appends the cursor next, which points to the record
+// last. If that is pinned, the cursor may be sent only to this region.
+func (c *httpCall) endItems(b []byte, next string, last region.Ref) []byte {
+	if b = append(bytes.TrimSuffix(b, []byte{','}), ']'); next != "" {
+		b = appendJSONString(append(b, `,"next":`...), next)
 	}
-	b = appendJSONString(append(b, `,"next":`...), key)
-	return appendJSONString(append(b, `,"next_region":`...), c.api.cfg.Region)
-}
-
-// maxKeyWithPrefix returns the greatest valid key with prefix. It pads the prefix to the maximum length with the greatest
-// characters that fit.
-func maxKeyWithPrefix(prefix string) string {
-	room := max(0, maxNameBytes-len(prefix))
-	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
+	if c.api.cfg.Topology().Pins.IsPinned(last.Class, last.Key) {
+		b = appendJSONString(append(b, `,"next_region":`...), c.api.cfg.Region)
+	}
+	return b
 }
 
 // appendPrefixesPinnedElsewhere appends the JSON member "pinned", which maps each key prefix that is stored only in another region
@@ -162,4 +77,44 @@ func (c *httpCall) appendPrefixesPinnedElsewhere(b []byte, pins region.Pins) []b
 		return b
 	}
 	return appendFields(append(b, `,"pinned":`...), homes)
+}
+
+// queryIndex serves GET /index/{name}.
+func (c *httpCall) queryIndex() error {
+	top := c.api.cfg.Topology()
+	r, err := contract.ParseIndexRequest(top.IndexDefinitions(), c.key, c.rawQuery())
+	if err != nil {
+		return err
+	}
+	count, page, err := c.request.Query(c.ctx, r)
+	if building, ok := errors.AsType[*index.BuildingError](err); ok {
+		p := problemIndexBuilding.withDetail("Try again later, or in another region: %v.", err)
+		p.indexStatus, _ = json.Marshal(building.IndexStatus) // Strings and integers always encode.
+		return p
+	} else if err != nil {
+		return err
+	}
+	c.setResponseVector(page.Vector)
+	b := c.appendIndexResult(append(c.responseBody[:0], '{'), r, count, page)
+	if _, home := top.Pins.Find(r.Prefix); home != "" { // A client does not know the prefix, and so cannot derive this.
+		b = appendJSONString(append(b, `,"home":`...), home)
+	}
+	c.responseBody = c.appendPrefixesPinnedElsewhere(b, top.Pins.Overlapping(r.Prefix))
+	return c.finishJSONResponse(http.StatusOK, r.Class)
+}
+
+// appendIndexResult appends the JSON member "count", or "items" and the cursor.
+func (c *httpCall) appendIndexResult(b []byte, r contract.IndexRequest, count int, page region.Page) []byte {
+	if r.Counts {
+		return fmt.Appendf(b, `"count":%d`, count)
+	}
+	b = append(b, `"items":[`...)
+	for _, item := range page.Items {
+		if b = appendJSONString(append(b, `{"key":`...), item.Key); r.Class == region.Tags {
+			b = append(appendJSONString(append(b, `,"tag":`...), item.Members[0].Name), "},"...)
+		} else {
+			b = append(c.appendRecordJSON(b, &item), "},"...)
+		}
+	}
+	return c.endItems(b, page.Next, region.Ref{Class: r.Class, Key: r.CursorKey(page.Next)})
 }

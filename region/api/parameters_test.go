@@ -1,16 +1,9 @@
 package api_test
 
 import (
-	"encoding/json"
-	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
-	"github.com/valyala/fasthttp"
-
-	"github.com/pangea-db/pangea/region/api"
-	"github.com/pangea-db/pangea/region/openapi"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
@@ -148,42 +141,4 @@ func explainsTakenHandles(t *testing.T, base string) {
 	gets(t, base, "PUT /handle/ada", `{"claimant":"bob"}`, 409, "Choose another handle")
 	gets(t, base, "DELETE /handle/ada?claimant=ada+x", "", 409, `\"ada x\". In a query, write + as %2B`)
 	gets(t, base, "DELETE /handle/ada?claimant=ada%2Bx", "", 200, "")
-}
-
-// Each route accepts the query parameters that the description gives it, and refuses those of all other routes.
-func TestParameters_AreThoseOfTheDescription(t *testing.T) {
-	var file struct {
-		Paths map[string]map[string]json.RawMessage
-	}
-	if err := json.Unmarshal([]byte(openapi.JSON()), &file); err != nil {
-		t.Fatal(err)
-	}
-	takes, all := map[[2]string][]string{}, map[string]bool{}
-	for path, item := range file.Paths {
-		for method, raw := range item {
-			var op struct{ Parameters []struct{ Name, In string } }
-			if json.Unmarshal(raw, &op) != nil || path == "/changes" || path == "/ticket" || path == "/index/{name}" || file.Paths[path+"/{key}"] != nil || path == "/handle" {
-				continue // it is no operation, or checks its query itself
-			}
-			route := [2]string{strings.ToUpper(method), regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "a")}
-			takes[route] = nil
-			if slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path) {
-				takes[route] = []string{"from", "id"} // They are ignored.
-			}
-			for _, p := range op.Parameters {
-				if p.In == "query" {
-					takes[route], all[p.Name] = append(takes[route], p.Name), true
-				}
-			}
-		}
-	}
-	for route, names := range takes {
-		var head fasthttp.RequestHeader
-		head.SetMethod(route[0])
-		for name := range all {
-			if err := api.CheckRouterRequest(&head, route[1]+"?"+name+"=1"); (err == nil) != slices.Contains(names, name) {
-				t.Errorf("%s takes %s, and for %s got %v", route, names, name, err)
-			}
-		}
-	}
 }

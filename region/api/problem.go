@@ -10,7 +10,9 @@ import (
 
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/service"
 )
 
 // problemType is an RFC 9457 problem type. Its name is stable, and clients may depend on it. docs/problems.md lists all
@@ -96,10 +98,22 @@ func (c *httpCall) asProblem(err error) *problem {
 	if p, ok := errors.AsType[*problem](err); ok {
 		return p
 	}
-	if p := cmp.Or(problemForHandleError(err), problemForEditError(err), problemForPinError(err), problemForStockError(err), problemForConditionError(err)); p != nil {
+	if p := cmp.Or(c.problemForServiceError(err), problemForHandleError(err), problemForEditError(err), problemForStockError(err), problemForConditionError(err)); p != nil {
 		return p
 	}
 	switch {
+	case errors.Is(err, service.ErrRolledBack):
+		return problemNotReady.withDetail("The region's database was rolled back during the request: try another region, or this one later.")
+	case errors.Is(err, service.ErrMayBeLost):
+		return problemUnknownOutcome.withDetail("The region's database was rolled back, and may lack the write: read the key later.")
+	case errors.Is(err, service.ErrNotAcknowledged) && c.request.Ack == service.AckAll:
+		return problemNotAcknowledged.withDetail("The write took effect here, but not every peer has stored it in time: read the key later.")
+	case errors.Is(err, service.ErrNotAcknowledged):
+		return problemNotAcknowledged.withDetail("The write took effect here, but no peer has stored it in time: read the key later.")
+	case errors.Is(err, service.ErrReadTooLarge):
+		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", service.MaxReadBytes)
+	case errors.Is(err, region.ErrPeerAckOnPinnedKey):
+		return problemUnprocessable.withDetail("Leave out X-Ack: no other region may store this key.")
 	case errors.Is(err, handles.ErrNotAcknowledged):
 		return problemNotAcknowledged.withDetail("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
 	case errors.Is(err, region.ErrUnknownOutcome):
@@ -124,13 +138,40 @@ func (c *httpCall) asProblem(err error) *problem {
 	return c.unexpectedProblem(err)
 }
 
+var problemTypesByCode = [...]problemType{
+	contract.Malformed: problemMalformed, contract.BadKey: problemBadKey, contract.Unprocessable: problemUnprocessable,
+	contract.TooLarge: problemTooLarge, contract.NoIndex: problemNoIndex, contract.Forbidden: problemForbidden,
+}
+
+// problemForServiceError maps the error types of the contract and the service to error responses. It returns nil for others.
+func (c *httpCall) problemForServiceError(err error) (p *problem) {
+	if e, ok := errors.AsType[*contract.Error](err); ok {
+		p = &problem{problemType: problemTypesByCode[e.Code], detail: e.Detail}
+	} else if e, ok := errors.AsType[*service.NotReadyError](err); ok {
+		p = problemNotReady.withDetail("Try another region, or this one later: %s.", e.Reason)
+	} else if e, ok := errors.AsType[*service.BehindError](err); ok {
+		if e.UnknownRegion != "" {
+			return badVectorProblem(fmt.Errorf("there is no region %.32q", e.UnknownRegion))
+		}
+		c.setResponseVector(e.Applied)
+		p = problemNotCaughtUp.withDetail("Try again, wait longer with Prefer: wait=30, or ask another region: this one has applied %s.", c.responseVector.headerValue)
+	} else if e, ok := errors.AsType[*service.SetBlockedError](err); ok {
+		p = problemNotYetWritable.withDetail("Nothing was set: region %s is unavailable, has writes that have not arrived here, or is setting values too. Try again, or wait longer with Prefer: wait.", e.Peer)
+		p.blockingRegion = e.Peer
+	} else if e, ok := errors.AsType[*region.PinnedError](err); ok {
+		p = problemPinnedElsewhere.withDetail("Send the request to %s, to which keys with the prefix %s are pinned.", e.Home, e.Prefix)
+		p.pinnedPrefix, p.homeRegion = e.Prefix, e.Home
+	}
+	return p
+}
+
 func (c *httpCall) unexpectedProblem(err error) *problem {
 	interrupted := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	if !interrupted {
 		c.api.cfg.Logger.Error("request", c.trace.IDAttr(), c.routeLogAttr(), "err", err)
 	}
 	switch {
-	case c.op != nil && c.op.kind >= kindBatch:
+	case c.route.Kind >= contract.Batch:
 		return problemUnknownOutcome.withDetail("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case interrupted:
 		return problemUnavailable.withDetail("The request took too long: try again in a second, here or in another region.")
@@ -154,9 +195,9 @@ func (c *httpCall) respondError(err error) {
 	c.responseBody = c.appendProblem(append(c.responseBody[:0], '{'), p)
 	switch {
 	case p.currentText != nil:
-		c.responseBody = c.appendUnshortenedVector(c.responseBody)
+		c.responseBody = c.appendVersionVector(c.responseBody, region.Text)
 	case c.responseVector != nil:
-		c.responseBody = c.appendVersionVector(c.responseBody)
+		c.responseBody = c.appendVersionVector(c.responseBody, 0)
 	}
 	c.responseBody = append(c.responseBody, '}')
 	if p.status == http.StatusServiceUnavailable {

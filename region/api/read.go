@@ -2,22 +2,12 @@ package api
 
 import (
 	"bytes"
-	"cmp"
 	"net/http"
-	"slices"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
+	"github.com/pangea-db/pangea/region/service"
 )
-
-// maxBulkReadBytes limits the response of POST /read.
-const maxBulkReadBytes = 8 << 20
-
-// bulkReadLine is one line of POST /read: the record to read, or the line's error.
-type bulkReadLine struct {
-	region.Ref
-	tagQuery *region.TagQuery // nil unless the line asks for a part of a set
-	err      error
-}
 
 // serveBulkRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
 func (c *httpCall) serveBulkRead() error {
@@ -25,39 +15,31 @@ func (c *httpCall) serveBulkRead() error {
 	if err != nil {
 		return err
 	}
-	refs, tagQueries, err := c.resolveRecordRefs(lines)
-	if err != nil {
-		return err
-	}
-	page, err := c.api.Reader.Read(c.ctx, refs, tagQueries, maxBulkReadBytes)
+	page, err := c.request.Read(c.ctx, lines)
 	if err != nil {
 		return err
 	}
 	c.setResponseVector(page.Vector)
-	if page.More || !c.encodeReadResults(lines, page.Items) {
+	if !c.encodeReadResults(lines, page.Items) {
 		c.responseVector = nil // The error response has no data, and so no version vector.
-		return problemTooLarge.withDetail("Read fewer records at once: the response would have more than %d bytes.", maxBulkReadBytes)
+		return service.ErrReadTooLarge
 	}
 	c.send(http.StatusOK, contentNDJSON)
 	return nil
 }
 
 // parseBulkReadBody parses the non-blank lines of the body of POST /read.
-func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
-	lines = make([]bulkReadLine, 0, min(maxRecordsPerResponse, 1+bytes.Count(c.body, []byte{'\n'})))
-	c.compactBody = slices.Grow(c.compactBody[:0], 2*maxNameBytes)
+func (c *httpCall) parseBulkReadBody() (lines []service.Lookup, err error) {
+	lines = make([]service.Lookup, 0, min(contract.MaxRecordsPerResponse, 1+bytes.Count(c.body, []byte{'\n'})))
 	pace := pacer{turns: c.api.bulkTurns}
 	defer pace.end()
-	for text := range bytes.Lines(c.body) {
-		if text = bytes.TrimSpace(text); len(text) == 0 {
-			continue
-		}
-		if len(lines) == maxRecordsPerResponse {
-			return nil, problemTooLarge.withDetail("Read at most %d records at once.", maxRecordsPerResponse)
+	for text, rest := contract.CutLine(c.body); len(text) > 0; text, rest = contract.CutLine(rest) {
+		if len(lines) == contract.MaxRecordsPerResponse {
+			return nil, problemTooLarge.withDetail("Read at most %d records at once.", contract.MaxRecordsPerResponse)
 		}
 		pace.step()
-		ref, tagQuery, err := parseReadLine(c.compactBody, text)
-		lines = append(lines, bulkReadLine{ref, tagQuery, cmp.Or(err, c.api.checkRecordResidency(ref))})
+		ref, tagQuery, err := contract.ParseReadLine(&c.compactBody, text)
+		lines = append(lines, service.Lookup{Ref: ref, Part: tagQuery, Err: err})
 	}
 	if len(lines) == 0 {
 		return nil, problemMalformed.withDetail(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
@@ -65,67 +47,10 @@ func (c *httpCall) parseBulkReadBody() (lines []bulkReadLine, err error) {
 	return lines, nil
 }
 
-// ParseBulkReadLine returns the record that a line of POST /read names. ok is false if the line is invalid.
-func ParseBulkReadLine(text []byte) (ref region.Ref, ok bool) {
-	ref, _, err := parseReadLine(nil, text)
-	return ref, err == nil
-}
-
-// parseReadLine parses a line of POST /read. It may use the capacity of the empty slice scratch.
-func parseReadLine(scratch, text []byte) (ref region.Ref, tagQuery *region.TagQuery, err error) {
-	doc, err := compactJSONLine(scratch, text)
-	if err != nil {
-		return ref, nil, err
-	}
-	in, err := parseObject(doc, "class", "key", "limit", "after", "order", "has")
-	if err != nil {
-		return ref, nil, err
-	}
-	class, _ := unquoteName(in[0])
-	if region.ClassNamed(class) == 0 {
-		return ref, nil, problemUnprocessable.withDetail(`Send "class" as one of %v.`, region.Classes())
-	}
-	key, _ := unquoteName(in[1])
-	if err := checkKey(key); err != nil {
-		return ref, nil, err
-	}
-	if ref = (region.Ref{Class: region.ClassNamed(class), Key: key}); slices.ContainsFunc(in[2:], isPresentAndNotNull) {
-		tagQuery, err = parseLineTagQuery(ref.Class, doc)
-	}
-	return ref, tagQuery, err
-}
-
-// resolveRecordRefs returns the records that the valid request lines ask for. It replaces each handle (unique name) by the
-// spelling under which the handle is stored.
-func (c *httpCall) resolveRecordRefs(lines []bulkReadLine) (refs []region.Ref, tagQueries map[int]region.TagQuery, err error) {
-	refs, tagQueries = make([]region.Ref, 0, len(lines)), map[int]region.TagQuery{}
-	for _, l := range lines {
-		if l.err != nil {
-			continue
-		}
-		if l.Class == region.Handle {
-			if l.Key, err = c.api.Handles.StoredSpelling(c.ctx, l.Key); err != nil {
-				return nil, nil, err
-			}
-		}
-		if l.tagQuery != nil {
-			tagQueries[len(refs)] = *l.tagQuery
-		}
-		refs = append(refs, l.Ref)
-	}
-	return refs, tagQueries, nil
-}
-
-// encodeReadResults encodes the response body of POST /read, and reports whether it is within maxBulkReadBytes. items has
+// encodeReadResults encodes the response body of POST /read, and reports whether it is within service.MaxReadBytes. items has
 // one element per valid request line.
-func (c *httpCall) encodeReadResults(lines []bulkReadLine, items []region.Item) bool {
+func (c *httpCall) encodeReadResults(lines []service.Lookup, items []region.Item) bool {
 	c.responseBody = c.responseBody[:0]
-	now := c.api.Positions.WorldClock()
-	for i := range items {
-		if items[i].Expires.Passed(now) {
-			items[i] = region.Item{Ref: items[i].Ref}
-		}
-	}
 	pace := pacer{turns: c.api.bulkTurns}
 	defer pace.end()
 	notFound := map[region.Class]error{}
@@ -133,24 +58,24 @@ func (c *httpCall) encodeReadResults(lines []bulkReadLine, items []region.Item) 
 		pace.step()
 		c.responseBody = growForLines(c.responseBody, i, len(lines))
 		var item *region.Item
-		if l.err == nil {
+		if l.Err == nil {
 			if item, items = &items[0], items[1:]; !item.Exists {
 				if notFound[l.Class] == nil || l.Class == region.Handle { // Only the problem of a handle depends on the key.
 					notFound[l.Class] = c.notFoundProblem(item.Ref)
 				}
-				l.err = notFound[l.Class]
+				l.Err = notFound[l.Class]
 			}
 		}
-		if c.responseBody = c.appendReadResultLine(c.responseBody, l, item); len(c.responseBody) > maxBulkReadBytes {
+		if c.responseBody = c.appendReadResultLine(c.responseBody, l, item); len(c.responseBody) > service.MaxReadBytes {
 			return false
 		}
 	}
 	return true
 }
 
-func (c *httpCall) appendReadResultLine(b []byte, l bulkReadLine, item *region.Item) []byte {
-	if b = append(b, '{'); l.err != nil {
-		b = c.appendProblem(b, c.asProblem(l.err))
+func (c *httpCall) appendReadResultLine(b []byte, l service.Lookup, item *region.Item) []byte {
+	if b = append(b, '{'); l.Err != nil {
+		b = c.appendProblem(b, c.asProblem(l.Err))
 	} else {
 		b = append(b, `"status":200`...)
 	}
@@ -158,10 +83,10 @@ func (c *httpCall) appendReadResultLine(b []byte, l bulkReadLine, item *region.I
 		b = appendJSONString(append(b, `,"class":`...), l.Class.String())
 		b = appendJSONString(append(b, `,"key":`...), l.Key)
 	}
-	if l.err == nil {
-		if b = c.appendRecordJSON(b, item); l.tagQuery != nil {
+	if l.Err == nil {
+		if b = c.appendRecordJSON(b, item); l.Part != nil {
 			b = appendSizeAndNext(b, item)
 		}
 	}
-	return append(c.appendVersionVectorForClass(b, l.Class), '}', '\n')
+	return append(c.appendVersionVector(b, l.Class), '}', '\n')
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/handles"
 )
 
@@ -12,22 +13,24 @@ import (
 // uses it to reserve handles (unique names) that this region owns.
 func (c *httpCall) reserveHandles() error {
 	return servePeerRequest(c, func(request handles.ReserveRequest) (any, error) {
-		unfit := func(w handles.ReserveIntent) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
-		if !isValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
-			return nil, problemUnprocessable.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, maxNameBytes)
+		unfit := func(w handles.ReserveIntent) bool {
+			return !contract.IsValidName(w.Name) || !contract.IsValidName(w.Claimant)
 		}
-		return c.api.Handles.Reserve(c.ctx, request, c.options.ackTimeout), nil
+		if !contract.IsValidName(string(request.Batch)) || len(request.Intents) > region.MaxBatchWrites || slices.ContainsFunc(request.Intents, unfit) {
+			return nil, problemUnprocessable.withDetail("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchWrites, contract.MaxNameBytes)
+		}
+		return c.api.Handles.Reserve(c.ctx, request, c.request.AckTimeout), nil
 	})
 }
 
 // claimHandles serves POST /claim, by which a peer sends the handle lines of a plain batch to their owner.
 func (c *httpCall) claimHandles() error {
 	return servePeerRequest(c, func(claims []handles.Claim) (any, error) {
-		invalid := func(w handles.Claim) bool { return !isValidName(w.Name) || !isValidName(w.Claimant) }
+		invalid := func(w handles.Claim) bool { return !contract.IsValidName(w.Name) || !contract.IsValidName(w.Claimant) }
 		if len(claims) > handles.MaxClaims || slices.ContainsFunc(claims, invalid) {
-			return nil, problemUnprocessable.withDetail("Send up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", handles.MaxClaims, maxNameBytes)
+			return nil, problemUnprocessable.withDetail("Send up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", handles.MaxClaims, contract.MaxNameBytes)
 		}
-		return c.api.Handles.ServeClaims(c.ctx, claims, c.handleAckOptions()), nil
+		return c.api.Handles.ServeClaims(c.ctx, claims, c.request.HandleAck()), nil
 	})
 }
 
@@ -35,7 +38,7 @@ func (c *httpCall) claimHandles() error {
 // region that still has a handle (unique name) reserved for the batch in question.
 func (c *httpCall) settleReservation() error {
 	return servePeerRequest(c, func(q handles.SettleRequest) (any, error) {
-		if err := checkKey(q.Name); err != nil {
+		if err := contract.CheckKey(q.Name); err != nil {
 			return nil, err
 		}
 		return c.api.Handles.SettleReservation(c.ctx, q)

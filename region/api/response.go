@@ -3,8 +3,12 @@ package api
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
 	"maps"
 	"net/http"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -63,24 +67,9 @@ func appendFields(b []byte, fields []region.Field) []byte {
 	return append(b, '}')
 }
 
-// beginJSONResponse starts the response body with {"key":"<key>","<member>": and leaves the value to the caller.
-func (c *httpCall) beginJSONResponse(member string) {
-	c.responseBody = appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key)
-	c.responseBody = append(append(append(c.responseBody, `,"`...), member...), `":`...)
-}
-
-// respondValue responds with the key and its value. text must be JSON.
-func (c *httpCall) respondValue(text string) error {
-	c.beginJSONResponse("value")
-	c.responseBody = append(c.responseBody, text...)
-	return c.finishJSONResponse(http.StatusOK)
-}
-
-// respondCounterValue responds with a counter's value.
-func (c *httpCall) respondCounterValue(value string) error {
-	c.beginJSONResponse("value")
-	c.responseBody = appendCounterValue(c.responseBody, value)
-	return c.finishJSONResponse(http.StatusOK)
+// beginJSONResponse returns the response buffer with an open JSON object that has the member "key".
+func (c *httpCall) beginJSONResponse() []byte {
+	return appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key)
 }
 
 // maxSafeInteger is 2^53-1, JavaScript's Number.MAX_SAFE_INTEGER.
@@ -97,22 +86,20 @@ func appendCounterValue(b []byte, value string) []byte {
 }
 
 // finishJSONResponse appends the version vector to the JSON object in the response buffer, closes the object, and sends it.
-func (c *httpCall) finishJSONResponse(status int) error {
-	c.responseBody = append(c.appendVersionVector(c.responseBody), '}')
+func (c *httpCall) finishJSONResponse(status int, class region.Class) error {
+	c.responseBody = append(c.appendVersionVector(c.responseBody, class), '}')
 	c.send(status, contentJSON)
 	return nil
 }
 
-// appendVersionVector appends the JSON member "version_vector".
-func (c *httpCall) appendVersionVector(b []byte) []byte {
-	return append(append(append(b, `,"version_vector":"`...), c.responseVector.headerValue...), '"')
-}
-
-// respondNoContent responds with 204 to a write that has "Prefer: return=minimal".
-func (c *httpCall) respondNoContent() error {
-	c.setHeaders(http.StatusNoContent, "")
-	c.req.Response.Header.Set("Preference-Applied", "return=minimal")
-	return nil
+// appendVersionVector appends the JSON member "version_vector" for the content of a class, or of none if class is 0. The
+// vector of a text is never shortened, because an edit must name the exact version that the client saw.
+func (c *httpCall) appendVersionVector(b []byte, class region.Class) []byte {
+	vector := c.responseVector.headerValue
+	if class == region.Text {
+		vector = c.responseVector.vector.String()
+	}
+	return append(append(append(b, `,"version_vector":"`...), vector...), '"')
 }
 
 // encodedVector is a version vector together with its encoding as a header value.
@@ -170,5 +157,61 @@ func (c *httpCall) respondJSON(v any) error {
 	}
 	c.responseBody = out.Bytes()
 	c.send(http.StatusOK, contentJSON)
+	return nil
+}
+
+// bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it finishes
+// the request and releases the request's buffers.
+type bodyStream struct {
+	*httpCall
+	write    func(io.Writer) error
+	panicked bool
+}
+
+// streamResponse responds with the output of write, flushing after each Write. If write fails, the connection is closed, so
+// that the client notices the truncation.
+func (c *httpCall) streamResponse(write func(io.Writer) error) {
+	c.streaming = true
+	c.req.Response.SetBodyStream(&bodyStream{httpCall: c, write: write}, -1)
+}
+
+// streamOrBuffer streams the output of write to the client. For HTTP/1.0, which lacks chunked encoding, it buffers
+// instead.
+func (c *httpCall) streamOrBuffer(write func(io.Writer) error) error {
+	if c.req.Request.Header.IsHTTP11() {
+		c.streamResponse(write)
+		return nil
+	}
+	var whole bytes.Buffer
+	if err := write(&whole); err != nil {
+		return err
+	}
+	c.req.Response.SetBodyRaw(whole.Bytes())
+	return nil
+}
+
+// WriteTo implements io.WriterTo. It turns a panic into an error, so that only this connection is closed and the
+// process survives.
+func (s *bodyStream) WriteTo(w io.Writer) (n int64, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
+			s.api.cfg.Logger.Error("response aborted", s.trace.IDAttr(), s.routeLogAttr(), "err", err)
+		}
+	}()
+	return 0, s.write(w)
+}
+
+// SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
+func (s *bodyStream) SupportsBodyWriteTo() bool { return true }
+
+func (s *bodyStream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
+
+// Close implements io.Closer. The server calls it after the body was sent, has failed, or was replaced by an error
+// response.
+func (s *bodyStream) Close() error {
+	if s.streaming {
+		s.finish(s.panicked)
+	}
 	return nil
 }

@@ -49,3 +49,15 @@ func readErrorProblem(err error) *problem {
 	}
 	return problemMalformed.withDetail("Send a whole HTTP/1.1 request: %.200v.", err)
 }
+
+// ServeRequest handles one HTTP request.
+func (a *API) ServeRequest(req *fasthttp.RequestCtx) {
+	c := a.beginCall(req, req.Time())
+	defer c.recoverPanic()
+	if err := c.serve(); err != nil {
+		c.respondError(err)
+	}
+	if !c.streaming {
+		c.finish(false)
+	}
+}

@@ -1,25 +1,16 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
-	"net/http"
 	"strconv"
-	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/escrow"
 )
-
-func (c *httpCall) getStock() error {
-	stock, err := c.api.Reader.Stock(c.ctx, c.key)
-	if err != nil {
-		return err
-	}
-	c.responseBody = c.appendStock(appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key), stock)
-	return c.finishJSONResponse(http.StatusOK)
-}
 
 // appendStock appends the JSON members of an inventory record: its totals, and each region's sellable and frozen units.
 func (c *httpCall) appendStock(b []byte, stock crdt.Stock) []byte {
@@ -47,60 +38,6 @@ func appendStockLevel(b []byte, l region.StockLevel) []byte {
 	return strconv.AppendInt(append(b, `,"frozen":`...), l.FrozenUnits, 10)
 }
 
-// changeStock adds, sells or unfreezes units of a stock, depending on op. The request body gives the quantity.
-func (c *httpCall) changeStock(op region.Op) (err error) {
-	if c.options.hasExpiryOrCondition() {
-		return problemMalformed.withDetail("Leave out X-Expires, If-Match and If-None-Match: a stock does not expire, and takes no condition.")
-	}
-	w := region.Write{Op: op, Key: c.key}
-	if w.Amount, err = c.readStockQuantity(op); err != nil {
-		return err
-	}
-	var result region.Result
-	err = c.api.Escrow.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.options.ackTimeout), func() (err error) {
-		result, err = c.commitLocally(w)
-		return err
-	})
-	if err == nil {
-		err = c.waitForAck(&result)
-	}
-	if err != nil {
-		return err
-	}
-	if c.options.preferMinimalResponse {
-		return c.respondNoContent()
-	}
-	c.responseBody = appendStockLevel(appendJSONString(append(c.responseBody[:0], `{"key":`...), c.key), region.ParseStockLevel(result.Value))
-	return c.finishJSONResponse(http.StatusOK)
-}
-
-func (c *httpCall) readStockQuantity(op region.Op) (n int64, err error) {
-	in, err := c.parseAmountBody()
-	if err != nil {
-		return 0, err
-	}
-	switch {
-	case op != region.ReleaseFrozenStock:
-	case !isPresentAndNotNull(in[0]):
-		return 0, problemUnprocessable.withDetail(`Send "by": how many of the frozen units you have counted. It may be 0.`)
-	case string(in[0]) == "0":
-		return 0, nil
-	}
-	if n, err = parseStockQuantity(in[0]); err != nil && op == region.ReleaseFrozenStock {
-		return 0, problemUnprocessable.withDetail(`Send "by" as a whole number from 0 to the number of frozen units.`)
-	}
-	return n, err
-}
-
-// parseStockQuantity parses the quantity (the JSON member "by") of a write to a stock.
-func parseStockQuantity(raw []byte) (int64, error) {
-	n, err := parseAmount(raw)
-	if err != nil || n < 1 || n > region.MaxStockUnitsPerWrite {
-		return 0, problemUnprocessable.withDetail(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxStockUnitsPerWrite))
-	}
-	return n, nil
-}
-
 // releaseFrozenStock puts blocked inventory back on sale. For each key, only one region may do so.
 func (c *httpCall) releaseFrozenStock() error {
 	if by := c.api.StockReleaseRegion(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
@@ -108,7 +45,10 @@ func (c *httpCall) releaseFrozenStock() error {
 		p.ownerRegion = by
 		return p
 	}
-	err := c.changeStock(region.ReleaseFrozenStock)
+	w, err := contract.ParseStockRelease(&c.compactBody, c.body)
+	if err = cmp.Or(c.prepareOperation(region.ReleaseFrozenStock), err); err == nil {
+		err = c.commitAndRespond(w)
+	}
 	if later, ok := errors.AsType[*region.RetryLaterError](err); ok {
 		return problemNotYetWritable.withDetail("Nothing was released: %s. Repeat it here later.", later.Reason)
 	}
@@ -118,7 +58,7 @@ func (c *httpCall) releaseFrozenStock() error {
 // freezeEscrowAccount serves POST /freeze. It blocks all sales from this region's current share of the stock (its escrow account),
 // and opens a new, empty account.
 func (c *httpCall) freezeEscrowAccount() error {
-	if c.options.hasExpiryOrCondition() || c.hasBody() {
+	if c.options.HasExpiryOrCondition() || c.hasBody() {
 		return problemMalformed.withDetail("Send no body, X-Expires, If-Match or If-None-Match: this route freezes the region's share of every stock.")
 	}
 	account, err := c.api.FreezeEscrow(c.ctx)
@@ -134,7 +74,7 @@ func (c *httpCall) transferStock() error {
 		return err
 	}
 	return servePeerRequest(c, func(q escrow.TransferRequest) (any, error) {
-		if err := checkKey(q.Key); err != nil {
+		if err := contract.CheckKey(q.Key); err != nil {
 			return nil, err
 		}
 		if q.RecipientAccount.Epoch == 0 || c.api.cfg.Topology().Pins.IsPinned(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.RecipientAccount.Region {

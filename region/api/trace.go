@@ -34,5 +34,5 @@ func (c *httpCall) endTrace() {
 
 // routeLogAttr returns a log attribute with the method and route pattern. It omits the key, which must not be logged.
 func (c *httpCall) routeLogAttr() slog.Attr {
-	return trace.RouteAttr(c.req.Method(), c.resource.pattern)
+	return trace.RouteAttr(c.req.Method(), c.route.Pattern)
 }

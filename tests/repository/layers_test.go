@@ -69,6 +69,27 @@ func TestImportsPointDown(t *testing.T) {
 	}
 }
 
+// TestRulesAreBelowHTTP: a router shares only the contract with a region, and another protocol could use the service.
+func TestRulesAreBelowHTTP(t *testing.T) {
+	const fasthttp = "github.com/valyala/fasthttp"
+	forbidden := map[string][]string{
+		module + "router":          {module + "region/api", module + "region/service"},
+		module + "region/service":  {module + "region/api", module + "internal/httpserver", fasthttp, "net/http"},
+		module + "region/contract": {module + "internal/httpserver", fasthttp, "net/http"},
+	}
+	for _, p := range packages(t) {
+		for _, imported := range forbidden[p.ImportPath] {
+			if slices.Contains(p.Imports, imported) {
+				t.Errorf("%s imports %s", p.ImportPath, imported)
+			}
+		}
+		delete(forbidden, p.ImportPath)
+	}
+	for path := range forbidden {
+		t.Errorf("there is no package %s", path)
+	}
+}
+
 // TestExamplesUseOnlyTheClient: a reader can copy an example into a module of their own.
 func TestExamplesUseOnlyTheClient(t *testing.T) {
 	for _, p := range packages(t) {
