@@ -60,6 +60,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 	t.Run("strangers", w.refusesStrangers)
 	t.Run("roles", w.keepsToRoles)
 	t.Run("sets", w.keepsSetsToOperators)
+	t.Run("agreement", w.agreesInEveryForm)
 	t.Run("region address", w.verifiesRegionAddress)
 	t.Run("changed files", w.followsFiles)
 	t.Run("snapshot", w.seeds)
