@@ -185,6 +185,10 @@ func (w secureWorld) agreesOnSets(t *testing.T, random *rand.Rand, role trust.Ro
 			if got := v.outcomeOf(t, address, fmt.Sprint("POST /batch?atomic=", atomic), line); got.Status != want {
 				t.Errorf("%s, routed %t, atomic %t: %q: got %+v, want %d", role, address == w.router, atomic, line, got, want)
 			}
+			late := `{"op":"counter.incr","key":"agree-first"}` + "\n" + strings.TrimPrefix(line, "\ufeff")
+			if _, response := v.ask(t, address, fmt.Sprint("POST /batch?atomic=", atomic), late); strings.Contains(response, "/problems/forbidden") != (want == http.StatusForbidden) {
+				t.Errorf("%s, routed %t, atomic %t: %q: got %s, want %d", role, address == w.router, atomic, late, response, want)
+			}
 		}
 	}
 }

@@ -34,23 +34,18 @@ func (f *proxyRequest) checkPathKeyResidency() bool {
 	}
 	path := f.parsedPath()
 	mayBeKey := f.route.Keys == contract.InSubject && uuid.Validate(path.EscapedKey) != nil // sent in place of an erasure's ID
-	if f.route.Keys != contract.InPath && !mayBeKey {
-		return true
-	}
 	key, err := path.Key()
-	prefix, home := f.Pins().Find(key)
-	switch home {
-	case "":
-		if err != nil || f.route.Pattern == "" {
-			f.restrictToOwnRegion()
-		}
-		return true
-	case f.cfg.Region:
-		f.restrictToOwnRegion()
-		return true
+	if f.route.Keys != contract.InPath && !mayBeKey {
+		key, err = "", nil
 	}
-	writeProblem(f.req, http.StatusMisdirectedRequest, pinnedKeyProblem(prefix, home))
-	return false
+	switch prefix, home := f.Pins().Find(key); {
+	case home != "" && home != f.cfg.Region:
+		writeProblem(f.req, http.StatusMisdirectedRequest, pinnedKeyProblem(prefix, home))
+		return false
+	case home != "", err != nil, f.route.Pattern == "":
+		f.restrictToOwnRegion()
+	}
+	return true
 }
 
 func pinnedKeyProblem(prefix, home string) request.Problem {

@@ -158,7 +158,7 @@ func New(cfg Config, backends Backends) *API {
 	mark, _ := os.ReadFile(cfg.DrainFile) // A region that was never drained has no file.
 	a.drainMark.Store(string(mark))
 	a.callPool.New = func() any { return &httpCall{api: a} }
-	a.service = &service.Service{Region: cfg.Region, Topology: cfg.Topology, Writer: a.Writer, Reader: a.Reader, Indexes: a.Indexes, Positions: a.Positions, Handles: a.Handles, Escrow: a.Escrow}
+	a.service = &service.Service{Region: cfg.Region, Topology: cfg.Topology, Writer: a.Writer, Reader: a.Reader, Indexes: a.Indexes, Positions: a.Positions, Handles: a.Handles, Escrow: a.Escrow, Releaser: a.StockReleaseRegion}
 	a.endpoints, a.unknownEndpoint = a.buildEndpoints(), &endpoint{Route: &contract.Route{}, responsesByStatusClass: a.metrics.responseCounters("other")}
 	return a
 }

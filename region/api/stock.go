@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/escrow"
+	"github.com/pangea-db/pangea/region/service"
 )
 
 // appendStock appends the JSON members of an inventory record: its totals, and each region's sellable and frozen units.
@@ -40,14 +41,14 @@ func appendStockLevel(b []byte, l region.StockLevel) []byte {
 
 // releaseFrozenStock puts blocked inventory back on sale. For each key, only one region may do so.
 func (c *httpCall) releaseFrozenStock() error {
-	if by := c.api.StockReleaseRegion(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.IsPinned(region.Stock, c.key) {
-		p := problemWrongStockReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", by)
-		p.ownerRegion = by
-		return p
-	}
 	w, err := contract.ParseStockRelease(&c.compactBody, c.body)
-	if err = cmp.Or(c.prepareOperation(region.ReleaseFrozenStock), err); err == nil {
+	if err = cmp.Or(c.api.service.CheckReleaser(region.ReleaseFrozenStock, c.key), c.prepareOperation(region.ReleaseFrozenStock), err); err == nil {
 		err = c.commitAndRespond(w)
+	}
+	if other, ok := errors.AsType[*service.ReleaserError](err); ok {
+		p := problemWrongStockReleaseRegion.withDetail("Send the request to %s, or use pangea stock release.", other.Region)
+		p.ownerRegion = other.Region
+		return p
 	}
 	if later, ok := errors.AsType[*region.RetryLaterError](err); ok {
 		return problemNotYetWritable.withDetail("Nothing was released: %s. Repeat it here later.", later.Reason)

@@ -74,6 +74,7 @@ type Group struct {
 	Routing             Routing
 	Format              format.Version // a router skips regions with an older format
 	NoQuery             string         // if set, any query is refused with this advice
+	hasNamesInPath      bool           // whether even an unknown path has a name or an ID, and so no key
 	routes              []Route
 }
 
@@ -144,5 +145,8 @@ func Match(method, path string) (*Route, recordpath.Path) {
 		rest, ok := strings.CutPrefix(strings.TrimPrefix(path, "/"), g.Root)
 		return g.Root == "" || ok && (rest == "" || rest[0] == '/')
 	})
+	if groups[at].hasNamesInPath {
+		return &Route{Group: groups[at]}, parts
+	}
 	return &Route{Group: groups[at], Keys: InPath}, parts
 }

@@ -13,7 +13,7 @@ var groups = []*Group{
 		{Method: "GET", Pattern: "/tags/{key}", Kind: Read, Keys: InPath, Parameters: tagParameters, ParameterFormats: since(format.Conditional, tagParameters...)},
 		{Method: "GET", Pattern: "/tags", Kind: List, Keys: InListQuery, Parameters: append([]string{"tags"}, listParameters...), StrictQuery: true, ParameterFormats: since(format.Conditional, "tags")},
 	}},
-	{Root: "handle", ReadRole: RoleReader, WriteRole: RoleWriter, AllowsPeers: true, routes: []Route{
+	{Root: "handle", ReadRole: RoleReader, WriteRole: RoleWriter, AllowsPeers: true, hasNamesInPath: true, routes: []Route{
 		{Method: "GET", Pattern: "/handle/{name}", Kind: Read, Parameters: []string{"consistency"}},
 		{Method: "GET", Pattern: "/handle", Kind: List, Parameters: listParameters, StrictQuery: true},
 	}},
@@ -21,14 +21,14 @@ var groups = []*Group{
 		{Method: "POST", Pattern: "/batch", Kind: Batch, Keys: InBatchLines, Parameters: []string{"atomic"}},
 	}},
 	{Root: "read", ReadRole: RoleReader, WriteRole: RoleReader, routes: []Route{{Method: "POST", Pattern: "/read", Kind: ReadWithBody, Keys: InReadLines}}},
-	{Root: "index", ReadRole: RoleReader, WriteRole: RoleReader, routes: []Route{
+	{Root: "index", ReadRole: RoleReader, WriteRole: RoleReader, hasNamesInPath: true, routes: []Route{
 		{Method: "GET", Pattern: "/index/{name}", Kind: List, Keys: InIndexQuery, Parameters: indexParameters, StrictQuery: true},
 	}},
 	{Root: "changes", ReadRole: RoleReader, WriteRole: RoleReader, routes: []Route{
 		{Method: "GET", Pattern: "/changes", Kind: Feed, Keys: InFeedQuery, Parameters: feedParameters, StrictQuery: true},
 	}},
 	{Root: "ticket", ReadRole: RoleReader, WriteRole: RoleReader, routes: []Route{{Method: "GET", Pattern: "/ticket", Parameters: []string{"prefix"}, StrictQuery: true}}},
-	{Root: "conflicts", ReadRole: RoleReader, WriteRole: RoleOperator, routes: []Route{
+	{Root: "conflicts", ReadRole: RoleReader, WriteRole: RoleOperator, hasNamesInPath: true, routes: []Route{
 		{Method: "GET", Pattern: "/conflicts", Kind: AuditRead, Keys: InFilter, Parameters: []string{"limit", "before", "class", "key", "prefix"}, ParameterFormats: since(format.Conditional, "class", "key", "prefix")},
 		{Method: "POST", Pattern: "/conflicts/{id}/restore", Kind: Write},
 	}},

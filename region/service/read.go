@@ -38,7 +38,7 @@ func (s *Service) hideIfExpired(item *region.Item, now *time.Time) bool {
 		*now = s.Positions.WorldClock()
 	}
 	expired := item.Expires.Passed(*now)
-	if expired || !item.Exists {
+	if expired {
 		*item = region.Item{Ref: item.Ref}
 	}
 	return expired
@@ -62,7 +62,7 @@ func (r *Request) Get(ctx context.Context, ref region.Ref, part *region.TagQuery
 			rec.Expires, err = r.s.Reader.Expires(ctx, ref)
 		}
 	}
-	if err != nil || r.s.hideIfExpired(&rec.Item, new(time.Time)) {
+	if err != nil || !rec.Exists || r.s.hideIfExpired(&rec.Item, new(time.Time)) {
 		return absent, err
 	}
 	return rec, nil
@@ -89,7 +89,7 @@ func (r *Request) load(ctx context.Context, rec *Record) (err error) {
 	default:
 		return errors.ErrUnsupported
 	}
-	rec.Exists = rec.Exists || rec.Content != "" || len(rec.Tags) > 0
+	rec.Exists = rec.Exists || rec.Content != "" || len(rec.Tags) > 0 || rec.Class == region.Stock
 	return err
 }
 

@@ -84,6 +84,7 @@ type Service struct {
 	Positions ReplicationProgress
 	Handles   *handles.Handles
 	Escrow    *escrow.Manager
+	Releaser  func() string // returns the region that releases frozen stock
 }
 
 // CheckRecord refuses an invalid key, and with a *region.PinnedError a record that only another region may store (I11).

@@ -34,7 +34,20 @@ func (r *Request) Write(ctx context.Context, w region.Write) (region.Result, err
 }
 
 func (r *Request) checkWrite(w *region.Write) error {
-	return cmp.Or(r.s.CheckRecord(region.Ref{Class: w.Class(), Key: w.Key}), contract.CheckRole(r.Role, w.Op))
+	return cmp.Or(r.s.CheckRecord(region.Ref{Class: w.Class(), Key: w.Key}), contract.CheckRole(r.Role, w.Op), r.s.CheckReleaser(w.Op, w.Key))
+}
+
+// ReleaserError means that only Region may put the frozen units of a stock on sale (I18).
+type ReleaserError struct{ Region string }
+
+func (e *ReleaserError) Error() string { return "stock is released by " + e.Region }
+
+// CheckReleaser returns a *ReleaserError if op releases stock, and this region may not.
+func (s *Service) CheckReleaser(op region.Op, key string) error {
+	if op == region.ReleaseFrozenStock && s.Releaser() != s.Region && !s.Topology().Pins.IsPinned(region.Stock, key) {
+		return &ReleaserError{s.Releaser()}
+	}
+	return nil
 }
 
 // commit fetches the escrow that a write or an atomic batch needs, commits it, and waits for peers.
