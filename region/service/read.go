@@ -38,7 +38,7 @@ func (s *Service) hideIfExpired(item *region.Item, now *time.Time) bool {
 		*now = s.Positions.WorldClock()
 	}
 	expired := item.Expires.Passed(*now)
-	if expired {
+	if expired || !item.Exists { // An emptied record may still have an expiry, which no read shows.
 		*item = region.Item{Ref: item.Ref}
 	}
 	return expired
