@@ -28,8 +28,9 @@ type Owner struct {
 	endLifetime context.CancelFunc
 	monitoring  sync.WaitGroup
 
-	mu      sync.Mutex // serializes replacements
-	current atomic.Pointer[generation]
+	mu          sync.Mutex // serializes replacements
+	generations int
+	current     atomic.Pointer[generation]
 }
 
 // generation is a set of connections that are replaced together, and what they have shown of their server.
@@ -101,7 +102,15 @@ func (o *Owner) forEachPool(do func(*pgxpool.Pool)) {
 	do(o.Votes)
 }
 
+// Generation returns a number that changes whenever the pools' connections are replaced.
+func (o *Owner) Generation() int {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return o.generations
+}
+
 func (o *Owner) beginGeneration(s server, all scope) {
+	o.generations++
 	o.current.Store(&generation{server: s, all: all, pooled: newScope(all)})
 }
 

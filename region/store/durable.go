@@ -51,11 +51,13 @@ func (d *lastDurableCommit) waitSuperseded(ctx context.Context) error {
 // the result of selectLastCommit from the same snapshot. It is run again if the writer has to reconnect.
 func (s *Store) readAndWaitDurable(ctx context.Context, read func() (session uuid.UUID, commits int64, err error)) error {
 	for start := s.lastDurable.Load(); ; {
+		generation := s.owner.Generation()
 		session, commits, err := read()
-		if err != nil {
-			return err
-		}
-		if ok, err := s.waitDurable(ctx, start, session, commits); ok || err != nil {
+		if err == nil {
+			if ok, err := s.waitDurable(ctx, start, session, commits); ok || err != nil {
+				return err
+			}
+		} else if s.owner.Generation() == generation { // Otherwise the reconnect has closed the read's connection.
 			return err
 		}
 		if start, err = s.waitForNextSession(ctx, start); err != nil {
