@@ -28,7 +28,9 @@ const maxReportedPins = 1000
 func (v View) Pins() region.Pins { return v.pins.enforcedPins }
 
 // Pins is like View.Pins, but reads no clock. It is called for every key of a request.
-func (t *Tracker) Pins() region.Pins { return t.currentState().pins.enforcedPins }
+func (t *Tracker) Pins() region.Pins {
+	return readState(t, func(s *trackerState) region.Pins { return s.pins.enforcedPins })
+}
 
 // PinsNotInTopology returns the pins (key prefixes confined to one region) that this region enforces although its
 // topology.yaml does not list them.

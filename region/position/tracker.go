@@ -63,6 +63,17 @@ func (t *Tracker) currentState() *trackerState {
 	return t.sharedState.Load()
 }
 
+// readState returns one immutable field of the tracker's state. Unlike currentState, it never copies the state, which
+// changes with each commit.
+func readState[T any](t *Tracker, field func(*trackerState) T) T {
+	if shared := t.sharedState.Load(); shared != nil {
+		return field(shared)
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return field(&t.trackerState)
+}
+
 // lockForUpdate locks the tracker and discards the copy of its state that is cached for Views. Tracker.View then blocks
 // until the tracker is unlocked.
 func (t *Tracker) lockForUpdate() {
@@ -94,7 +105,9 @@ func (t *Tracker) broadcastStatusChange() {
 
 // Local returns the state of the local database after the last commit, or nil before the writer has opened the
 // database.
-func (t *Tracker) Local() *LocalState { return t.currentState().local }
+func (t *Tracker) Local() *LocalState {
+	return readState(t, func(s *trackerState) *LocalState { return s.local })
+}
 
 // Vector returns the region's applied positions, for the X-Version-Vector header of a response. Call it before reading
 // the requested data, so that the data is at least as new as the vector. The result must not be modified.
@@ -107,4 +120,6 @@ func (t *Tracker) Vector() crdt.Vector {
 
 // DatabaseRollbackCount returns how often the database was rolled back. A reader compares the count before and after a
 // read, to detect that it may have read rolled-back rows.
-func (t *Tracker) DatabaseRollbackCount() uint64 { return t.currentState().databaseRollbackCount }
+func (t *Tracker) DatabaseRollbackCount() uint64 {
+	return readState(t, func(s *trackerState) uint64 { return s.databaseRollbackCount })
+}
