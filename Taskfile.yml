@@ -121,7 +121,7 @@ tasks:
       - go test -run '^$' -bench . -benchmem -timeout 0 ./region/... ./shipper ./applier ./router ./gen/... {{.CLI_ARGS}}
 
   bench:commit:
-    desc: Compare the write speed of HEAD by turns with releases, or with the commit in PANGEA_BASELINE; 7 minutes
+    desc: Compare the write speed of HEAD by turns with releases, or with the commit in PANGEA_BASELINE; 10 minutes
     cmds: ['./test slow speed {{.CLI_ARGS}}']
 
   bench:targets:

@@ -145,7 +145,7 @@ func TestSpeed_Throughput(t *testing.T) {
 	for _, l := range []load.Load{{Connections: 1}, {Connections: 4}, {Connections: 16}, {Connections: 64}, {Connections: 4, RowsPerRequest: 100}} {
 		what := fmt.Sprintf("writes/s of %d clients per region, %d in a request", l.Connections, cmp.Or(l.RowsPerRequest, 1))
 		t.Run(fmt.Sprintf("clients=%d,rows=%d", l.Connections, cmp.Or(l.RowsPerRequest, 1)), func(t *testing.T) {
-			alternate(t, what, 7, head, baseline, func(w *world) float64 { return w.writesPerSecond(l) })
+			alternate(t, what, 21, head, baseline, func(w *world) float64 { return w.writesPerSecond(l) })
 		})
 	}
 }
