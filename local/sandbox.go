@@ -19,7 +19,8 @@ func SandboxCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "sandbox",
 		Usage: "run a temporary world on free ports, for the tests of an application",
-		Description: "Prints one line of JSON with address, addresses and root when the world is ready.\n" +
+		Description: "Prints one line of JSON when the world is ready: regions has the URLs for clients, address and addresses\n" +
+			"those of the routers, and root the folder.\n" +
 			"Deletes the world when standard input is closed, or on a signal such as Ctrl-C.",
 		Flags: []cli.Flag{
 			&cli.StringSliceFlag{Name: "regions", Usage: "the regions' `NAMES`, such as us,eu,ap", Value: []string{"us"}, Config: cli.StringConfig{TrimSpace: true}},
@@ -53,11 +54,13 @@ func runSandbox(ctx context.Context, c *cli.Command) error {
 	ready := false
 	err = stack.WithSandbox(ctx, world, func(root string, s *stack.Stack) error {
 		ready = true
-		addresses := map[string]string{}
+		routers := map[string]string{}
 		for _, r := range s.Topology().Regions {
-			addresses[r.Name] = "http://" + r.Router
+			routers[r.Name] = "http://" + r.Router
 		}
-		err := json.NewEncoder(c.Root().Writer).Encode(map[string]any{"address": addresses[world.Regions[0].Name], "addresses": addresses, "root": root})
+		err := json.NewEncoder(c.Root().Writer).Encode(map[string]any{
+			"regions": s.Topology().URLs(), "address": routers[world.Regions[0].Name], "addresses": routers, "root": root,
+		})
 		if err == nil {
 			<-ctx.Done()
 		}
