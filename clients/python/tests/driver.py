@@ -121,9 +121,11 @@ class Driver:
         if name == "connect":
             await close(self.client)
             make = pangea.AsyncClient if "--asyncio" in sys.argv else pangea.Client
-            timeout = call.get("timeout_ms", 10_000) / 1000
-            self.client = make(call["addresses"], timeout=timeout, **pick(call, "token", "ca_file"))
-        self.session = self.client.session(call.get("session"))
+            timeouts = {option[:-3]: ms / 1000 for option, ms in call.items() if option.endswith("timeout_ms")}
+            self.client = make(call["addresses"], **timeouts, **pick(call, "token", "ca_file", "on_behind"))
+        self.session = self.client.session(call.get("session"), **pick(call, "on_behind"))
+        if "timeout_ms" in call:
+            self.session = self.session.with_timeout(call["timeout_ms"] / 1000)
         if name == "watch":
             self.feed, self.feed_session = self.session.watch(*call["prefixes"], after=call.get("after")), self.session
         if name in ("watch", "next"):
@@ -141,7 +143,9 @@ async def main():
             reply = {"result": await driver.play(json.loads(line))}
         except (pangea.PangeaError, ValueError) as error:
             reply = failure(error)
-        print(json.dumps(reply | {"session": driver.session.seen if driver.session else ""}), flush=True)
+        if session := driver.session:
+            reply |= {"session": session.seen, "stale": session.stale, "was_reset": session.was_reset}
+        print(json.dumps(reply), flush=True)
     await close(driver.feed)
     await close(driver.client)
 

@@ -16,7 +16,7 @@ from pangea.testing import Sandbox
 
 def test_every_call_is_in_both_sessions_and_in_the_readme():
     readme = (Path(__file__).parents[1] / "README.md").read_text("utf-8")
-    for name in set(dir(pangea.AsyncSession)) - {"seen", "cookie"}:
+    for name in set(dir(pangea.AsyncSession)) - {"seen", "cookie", "stale", "was_reset"}:
         assert name.startswith("_") or (hasattr(pangea.Session, name) and f"{name}(" in readme), name
 
 
@@ -86,6 +86,13 @@ def test_pages(db):
     assert (db.query_tags("fans", has=["1", "9"]).value, db.query_tags("fans", has=[]).value) == (["1"], [])
     assert [(r.value, r.size) for r in db.list("tags", "fans", max_tags=1)] == [(["0"], 5)]
     assert (db.add_tag("fans", "1"), db.remove_tag("fans", "1")) == (False, True)
+
+
+def test_an_index_is_queried_by_booleans(db):
+    for key, active in ("1/account", True), ("2/account", False), ("2/other", True):
+        db.patch_prefs(f"member/{key}", {"active": active})
+    assert [record.key for record in db.query("active", True)] == ["member/1/account"]
+    assert (db.count("active", False), db.count("active", start=False), db.count("active", stop=False)) == (1, 2, 0)
 
 
 def test_a_long_edit_is_sent_in_parts(db):
@@ -160,6 +167,9 @@ def test_an_update_awaits_its_function(pangea_sandbox):
         (lambda db: db.update("n", lambda old: None), "must return"),
         (lambda db: db.add("n", expires=1_800_000_000), "seconds from now"),
         (lambda db: db.count("top", None), "strings and numbers"),
+        (lambda db: pangea.Client("http://db.invalid", on_behind="wait"), "on_behind must"),
+        (lambda db: pangea.Client("http://db.invalid", reconnect_timeout=-1), "zero or more"),
+        (lambda db: pangea.Client("http://db.invalid", proxy="http://proxy.invalid"), "or no proxy"),
         (lambda db: pangea.Client("localhost:8081"), "must be a URL"),
         (lambda db: pangea.Client("http://db.invalid", token="secret"), "unencrypted"),
     ],

@@ -1,14 +1,17 @@
-"""A client's connections after a fork and after cancelled calls."""
+"""A client's connections and probes: forks, cancelled calls and proxies."""
 
 import asyncio
 import gc
 import multiprocessing
+import socket
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from waiting import eventually
 
 import pangea
-from pangea._blocking import run
+from pangea._transport import run
 
 
 def test_forked_processes_get_their_own_responses(pangea_sandbox):
@@ -33,7 +36,7 @@ def test_forked_processes_get_their_own_responses(pangea_sandbox):
 def test_a_fork_does_not_inherit_a_running_health_check(pangea_sandbox):
     async def fork_during_the_check(db):
         world = db._scope.world
-        async with world.turn(world.endpoints[0], time.monotonic()):
+        async with world.turn((world.transport, world.endpoints[0]), time.monotonic()):
             child = multiprocessing.get_context("fork").Process(target=db.counter, args=["fork"])
             child.start()
         child.join()
@@ -41,6 +44,39 @@ def test_a_fork_does_not_inherit_a_running_health_check(pangea_sandbox):
 
     with pangea.Client(pangea_sandbox.address) as client:
         assert run(fork_during_the_check(client.session())) == 0
+
+
+def test_a_silent_address_stays_last_until_a_probe_succeeds_even_after_a_fork(pangea_sandbox):
+    def asked():
+        attempts.clear()
+        client.session().counter("silent")
+        return [attempt.region for attempt in attempts]
+
+    attempts = []
+    with pangea.Client(list(pangea_sandbox.regions.values()), observe=attempts.append) as client:
+        assert asked() == ["us"]
+        pangea_sandbox.chaos("pause", "us")
+        try:
+            eventually(lambda: asked() == ["ap"])
+            child = multiprocessing.get_context("fork").Process(target=eventually, args=[lambda: asked() == ["us"]])
+            child.start()  # The last call has started a probe, which the child does not inherit.
+        finally:
+            pangea_sandbox.chaos("resume", "us")
+        child.join()
+        assert child.exitcode == 0
+
+
+def test_a_client_asks_its_proxy_for_a_tunnel(closed_address):
+    with socket.create_server(("127.0.0.1", 0)) as proxy, ThreadPoolExecutor() as pool:
+        proxy.settimeout(10)
+        address, url = closed_address.replace("http", "https"), f"http://127.0.0.1:{proxy.getsockname()[1]}"
+        with pangea.Client(address, proxy=url, token="secret", timeout=1) as client:
+            call = pool.submit(client.session().add, "proxied")
+            with proxy.accept()[0] as connection:
+                head = connection.recv(4096).decode()
+            assert isinstance(call.exception(), pangea.UnreachableError)
+    assert head.startswith(f"CONNECT {address.removeprefix('https://')} ")
+    assert "secret" not in head
 
 
 # A socket that is cancelled while it connects never reaches httpx, and the garbage collector closes it.

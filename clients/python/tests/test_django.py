@@ -1,57 +1,61 @@
 """A real Django site with authentication, served from two regions."""
 
 import asyncio
+import json
 from copy import deepcopy
 from datetime import timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
+from threading import Thread
 
-import django
 import pytest
 from django.conf import settings
-from django.contrib import auth
 from django.contrib.sessions.backends.base import CreateError, UpdateError
-from django.core.management import call_command
-from django.http import HttpResponse
 from django.test import Client as Browser
-from django.test import override_settings
-from django.urls import path
 from django.utils import timezone
 
-from pangea.django import SessionStore, _record_key, get_client
+from pangea.django import SessionStore, end_sessions, get_client
+from pangea.django._keys import record_key, user_prefix
+
+pytestmark = pytest.mark.usefixtures("site")
 
 
-def view(request, action):
-    if action == "login":
-        auth.login(request, auth.get_user_model().objects.get())
-    elif action == "logout":
-        auth.logout(request)
-    elif action == "save":
-        request.session["cart"] = "lamp"
-    return HttpResponse(str(request.user))
+class FullRegion(BaseHTTPRequestHandler):
+    """Is healthy but refuses all calls. Filling the disk of a real region needs root."""
 
+    def respond(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        self.send_response(200 if self.path in ("/healthz", "/readyz") else 503)
+        self.send_header("X-Format", "8")
+        self.end_headers()
+        self.wfile.write(b'{"type":"/problems/unavailable"}')
 
-urlpatterns = [path("<action>", view)]
-
-
-@pytest.fixture(scope="module", autouse=True)
-def site(pangea_sandbox):
-    settings.configure(
-        SECRET_KEY="test",
-        ALLOWED_HOSTS=["testserver"],
-        ROOT_URLCONF=__name__,
-        INSTALLED_APPS=["django.contrib.auth", "django.contrib.contenttypes"],
-        DATABASES={"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}},
-        MIDDLEWARE=["pangea.django.SessionMiddleware", "django.contrib.auth.middleware.AuthenticationMiddleware"],
-        SESSION_ENGINE="pangea.django",
-        PANGEA={"addresses": pangea_sandbox.address},
-    )
-    django.setup()
-    call_command("migrate", verbosity=0)
-    auth.get_user_model().objects.create(username="ada")
+    do_GET = do_PUT = do_POST = respond  # noqa: N815
 
 
 @pytest.fixture
-def region(pangea_sandbox):
-    return lambda name: override_settings(PANGEA={"addresses": pangea_sandbox.addresses[name], "timeout": 60})
+def full_region():
+    with HTTPServer(("127.0.0.1", 0), FullRegion) as server:
+        Thread(target=server.serve_forever).start()
+        yield f"http://127.0.0.1:{server.server_port}"
+        server.shutdown()
+
+
+def logged_in(user_id=1):
+    browser = Browser()
+    assert browser.get("/login", {"id": user_id}).text == "ada"
+    return browser
+
+
+def copy_of(browser):
+    copy = Browser()
+    copy.cookies = deepcopy(browser.cookies)
+    return copy
+
+
+def user_of(browser):
+    """Replay the cookies, and leave them unchanged."""
+    return copy_of(browser).get("/me").text
 
 
 def test_a_login_in_us_is_valid_in_ap_at_once(region):
@@ -64,34 +68,79 @@ def test_a_login_in_us_is_valid_in_ap_at_once(region):
     assert browser.cookies["sessionid_seen"]["httponly"]
 
 
-def test_a_logout_during_a_partition_wins_over_a_later_save(region, pangea_sandbox):
-    browser, copy = Browser(), Browser()
-    browser.get("/login")
-    copy.cookies = deepcopy(browser.cookies)
-    with region("ap"):
-        assert copy.get("/me").text == "ada"
-
-    pangea_sandbox.chaos("partition", "us", "ap")
-    try:
+def test_a_logout_during_a_partition_wins_over_a_later_save(region, partition):
+    browser = logged_in()
+    copy = copy_of(browser)
+    with partition():
         browser.get("/logout")
         assert browser.cookies["sessionid_seen"]["max-age"] == 0
         with region("ap"):
             assert copy.get("/save").text == "ada"
-    finally:
-        pangea_sandbox.chaos("heal")
-
-    cookies = copy.cookies
-    db = get_client().session(cookies["sessionid_seen"].value).with_timeout(60)
-    db.add("healed")  # This waits for the save, so the vector then covers the writes of both sides.
-    cookies["sessionid_seen"] = db.cookie
     for name in ("us", "ap"):
         with region(name):
-            copy.cookies = deepcopy(cookies)
-            assert copy.get("/me").text == "AnonymousUser"
+            assert user_of(copy) == "AnonymousUser"
+
+
+def test_logouts_survive_the_loss_of_a_region_that_was_cut_off(region, partition):
+    logged_out, ended, other = logged_in(), logged_in(2), logged_in()
+    with partition():
+        with region("ap"):
+            unknown_in_us = logged_in(2)
+        with region("us", "ap"):
+            copy_of(logged_out).get("/logout")
+            end_sessions(2)
+        with region("ap"):
+            assert list(map(user_of, [logged_out, ended, unknown_in_us, other])) == ["AnonymousUser"] * 3 + ["ada"]
+
+
+def test_a_session_that_is_behind_ends_under_any_policy(region, partition):
+    saved = logged_in()
+    with partition():
+        with region("us", ack="peer"):  # The store accepts what no peer acknowledges, but a view does not.
+            saved.get("/save")
+            created = logged_in()
+            response = Browser().get("/call", call=lambda db: db.add("unacknowledged"))
+            assert (response.status_code, response.get("Retry-After")) == (504, None)
+        with region("ap", on_behind="stale", behind_timeout=0):
+            assert user_of(saved) == user_of(created) == "AnonymousUser"
+            again = copy_of(created)
+            again.get("/login")
+            assert user_of(again) == "ada"
+    assert user_of(saved) == user_of(created) == "AnonymousUser"
+
+
+def test_end_sessions_ends_only_the_earlier_sessions_of_one_user(monkeypatch):
+    monkeypatch.setattr("pangea.django._logout._SESSIONS_PER_BATCH", 2)
+    browsers = [logged_in(3), logged_in(3), logged_in(3), logged_in(33)]
+    end_sessions(3)
+    assert list(map(user_of, [*browsers, logged_in(3)])) == ["AnonymousUser"] * 3 + ["ada"] * 2
+    db = get_client().session()
+    assert len(list(db.list("profile", user_prefix(3)))) == 1
+    assert all(record.expires for record in db.list("profile", "django-session:"))
+
+
+def test_sessions_and_cookies_of_release_0_4_work_and_can_be_ended():
+    # The client of that release has written these records and cookies for two log-ins of user 4.
+    db, browsers = get_client().session(), []
+    db.put_profile("user:4", "ada")
+    for session in json.loads(Path(__file__).with_name("sessions-0.4.0.json").read_text()):
+        db.patch_prefs(session["key"], session["fields"], expires=600)
+        db.add("earlier")  # A log-in took two writes, so this makes the log as long as the cookie says.
+        browsers.append(Browser())
+        browsers[-1].cookies.load(session["cookies"])
+    assert browsers[0].get("/save").text == "ada"
+    assert list(map(user_of, browsers)) == ["ada"] * 2
+    end_sessions(4)
+    assert list(map(user_of, browsers)) == ["AnonymousUser"] * 2
+
+
+def test_a_session_is_created_in_the_next_region_if_one_refuses_writes(region, full_region):
+    with region(addresses=[full_region, settings.PANGEA["addresses"]], timeout=10):
+        assert user_of(logged_in()) == "ada"
 
 
 def test_data_that_survives_a_logout_is_not_a_session(db):
-    db.patch_prefs(_record_key("logged-out"), {"data": SessionStore().encode({"user": "ada"})})
+    db.patch_prefs(record_key("logged-out"), {"data": SessionStore().encode({"user": "ada"})})
     assert SessionStore("logged-out", db.cookie).load() == {}
 
 

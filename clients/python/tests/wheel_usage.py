@@ -17,7 +17,7 @@ def test_the_examples_of_the_readme_run(pangea_sandbox, pangea_client, capsys):
     readme = metadata.distribution("pangea-db").read_text("METADATA")
     db = pangea_client.session()
     for example in re.findall(r"```python\n(.*?)```", readme, re.DOTALL):
-        exec(example.replace("http://localhost:8081", pangea_sandbox.address), {"pangea": pangea, "db": db})
+        exec(example.replace("http://localhost:8101", pangea_sandbox.regions["us"]), {"pangea": pangea, "db": db})
     assert capsys.readouterr().out == "{'name': 'Ada'} 1\nada {'name': 'Ada'}\nbob {'name': 'Bob'}\n"
     assert db.profile("badges:ada") == ["gold"]
     assert db.prefs(db.handle("ada")) == {"country": "GB"}

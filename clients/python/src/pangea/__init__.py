@@ -13,6 +13,7 @@ from ._types import Erasure as Erasure
 from ._types import Expiry as Expiry
 from ._types import Kind as Kind
 from ._types import Matched as Matched
+from ._types import OnBehind as OnBehind
 from ._types import Record as Record
 from ._types import TagQuery as TagQuery
 from ._types import WriteOptions as WriteOptions

@@ -7,7 +7,8 @@ from typing import Any
 
 from typing_extensions import Self, Unpack
 
-from ._call import Scope, is_ambiguous
+from ._refusals import is_ambiguous
+from ._scope import Scope
 from ._types import Expiry, Json, Kind, LineOptions, Record, WriteOptions, parse_record
 from ._wire import Request, check_options, edit_members, encode, is_conditional, line_members, write_request
 from .errors import PangeaError, ProblemError, _unknown
@@ -88,6 +89,7 @@ async def _send(scope: Scope, request: Request, lines: list[Json], deadline: flo
     request = replace(request, body=b"".join(encode(line) + b"\n" for line in lines), lines=len(lines))
     request.keys = [line["key"] for line in lines if not (line.get("op") or line["class"]).startswith("handle")]
     request.conditional |= any(map(is_conditional, lines))
+    request.waits_for_peers |= any(line.get("op", "").startswith(("handle", "stock")) for line in lines)
     reply = await scope.call(request, deadline)
     records = [parse_record({"key": line["key"]} | result) for line, result in zip(lines, reply.lines, strict=True)]
     for i, record in enumerate(records):

@@ -2,22 +2,14 @@
 
 import functools
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
-from typing import Concatenate, ParamSpec, TypeVar, cast
+from typing import Concatenate, ParamSpec, TypeVar
 
 from ._queries import BaseSession
 from ._session import AsyncSession
+from ._transport import run
 
 P = ParamSpec("P")
 T = TypeVar("T")
-
-
-def run(call: Awaitable[T]) -> T:
-    """Return the result of a coroutine that never suspends."""
-    try:
-        next(call.__await__())
-    except StopIteration as done:
-        return cast(T, done.value)
-    raise RuntimeError("A blocking call tried to wait for an event loop.")
 
 
 def _call(method: Callable[Concatenate[AsyncSession, P], Awaitable[T]]) -> Callable[Concatenate["Session", P], T]:

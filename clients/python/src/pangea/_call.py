@@ -1,64 +1,32 @@
 """Retries and failover, as docs/client-rules.md prescribes them."""
 
-import logging
 import math
 import random
 import re
 import time
 from contextlib import AsyncExitStack
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
+from typing import TYPE_CHECKING
 
 import httpx
 
+from ._health import Endpoint
+from ._refusals import NOT_SENT, TRY_EACH_ONCE, TRY_NEXT, CatchUp, is_ambiguous, settles, weight
 from ._types import Attempt
-from ._vector import Vector
 from ._wire import Reply, Request, parse_reply
-from ._world import Endpoint, World
-from .errors import OlderBuildError, PangeaError, ProblemError, UnreachableError, _problem, _unknown
+from .errors import BehindError, OlderBuildError, PangeaError, ProblemError, UnreachableError, _problem, _unknown
+
+if TYPE_CHECKING:
+    from ._scope import Scope
 
 _READ_TIMEOUT = 2.0
 _CLAIM_TIMEOUT = 3.0
-_NOT_SENT = (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)
-_TRY_NEXT = {"other-region", "not-ready", "no-region-ready", "not-caught-up"}
-_TRY_EACH_ONCE = {"rights-away", "index-building", "no-index", "trimmed"}
-
-
-@dataclass
-class Scope:
-    """What all calls of a session have in common."""
-
-    world: World
-    vector: Vector
-    timeout: float
-    trace: dict[str, str] = field(default_factory=dict)
-
-    def deadline(self) -> float:
-        return time.monotonic() + self.timeout
-
-    async def call(self, request: Request, deadline: float | None = None) -> Reply:
-        return await Call(self, request, deadline or self.deadline()).run()
-
-
-def is_ambiguous(error: ProblemError) -> bool:
-    """Report whether the request may have been written. A problem without a name comes from a proxy."""
-    if error.name:
-        return error.status >= 500 and error.status != 503
-    return error.status >= 500 or error.status < 400 or error.status == 408
-
-
-def _weight(error: PangeaError) -> int:
-    """Rank the failures of a call by how much they tell the application."""
-    if not isinstance(error, ProblemError) or error.name == "pinned":
-        return 0
-    if error.name in _TRY_EACH_ONCE or error.name == "absent":
-        return 3
-    return 2 if error.name in ("not-caught-up", "not-acknowledged") else 1
 
 
 class Call:
     """The attempts of one request."""
 
-    def __init__(self, scope: Scope, request: Request, deadline: float) -> None:
+    def __init__(self, scope: "Scope", request: Request, deadline: float) -> None:
         self.scope, self.world, self.request, self.deadline = scope, scope.world, request, deadline
         self.home = request.region or self.world.home_of(request.keys)
         self.key = request.chosen_key, request.region  # A batch has one request for each home.
@@ -66,7 +34,9 @@ class Call:
         self.bound: Endpoint | None = None  # the only address that may be tried
         self.only_region = ""
         self.tried: set[Endpoint] = set()  # in this round
-        self.last_round = False
+        self.last_round = scope.only is not None
+        self.catch_up = CatchUp(scope.behind_timeout)
+        self.reconnect_by = math.inf  # when to give up the bound address, which accepts no connection
         self.excluded: set[Endpoint] = set()
         self.claim_timeout = _CLAIM_TIMEOUT
         self.retry_after = 0.0
@@ -86,49 +56,52 @@ class Call:
             try:
                 return await self._rounds()
             except PangeaError as error:
-                if self.in_doubt and not self._settles(error):
+                if self.in_doubt and not settles(error, self.request):
                     raise _unknown(error) from error
                 raise
-
-    def _settles(self, error: PangeaError) -> bool:
-        name = error.name if isinstance(error, ProblemError) else ""
-        if name in ("taken", "absent"):
-            return self.request.path.startswith("/handle/")
-        return name in ("not-acknowledged", "idempotency-key-reused")
 
     def _remaining(self) -> float:
         return self.deadline - time.monotonic()
 
     async def _candidates(self) -> list[Endpoint]:
         endpoints = self.world.endpoints
-        if self.bound:
-            endpoints = [self.bound]
+        if only := self.bound or self.scope.only:
+            endpoints = [only]
         elif self.home:
             there = await self.world.endpoints_in(self.home, self.deadline)
             if self.request.stream:
                 endpoints = there + [endpoint for endpoint in endpoints if endpoint not in there]
             elif there or self.request.strict:
                 endpoints = there
-        return sorted((endpoint for endpoint in endpoints if endpoint not in self.excluded), key=Endpoint.failing)
+        return sorted((e for e in endpoints if e not in self.excluded), key=lambda e: e.failing)
 
     async def _rounds(self) -> Reply:
         backoff = 0.05
         while (candidates := await self._candidates()) and self._remaining() > 0:
+            self.world.probe_failing()
+            if self.catch_up.is_over(candidates, self.tried):
+                break
             if untried := [endpoint for endpoint in candidates if endpoint not in self.tried]:
                 self.tried.add(untried[0])
                 if reply := await self._attempt(untried[0], last=len(untried) == 1):
                     return reply
                 continue
-            pause = max(self.retry_after, random.uniform(backoff / 2, backoff))
+            patience = min(self.reconnect_by, self.catch_up.deadline) - time.monotonic()
+            if patience <= 0:
+                break
+            pause = min(max(self.retry_after, random.uniform(backoff / 2, backoff)), patience)
             # A round that the deadline cuts short would turn a clear refusal into an unknown outcome.
             if self.last_round or pause + self.refusal_time * len(candidates) + 0.05 > self._remaining():
                 break
             await self.world.transport.sleep(pause)
             self.tried, backoff, self.retry_after = set(), min(backoff * 2, 1.0), 0.0
+            self.catch_up.next_round()
         raise self.error
 
     async def _attempt(self, endpoint: Endpoint, last: bool) -> Reply | None:
         """Return the reply, return None to try again, or raise the error that ends the call."""
+        reconnect_by = min(self.reconnect_by, time.monotonic() + self.world.reconnect_timeout)
+        self.reconnect_by = reconnect_by if self.bound else math.inf
         try:
             await self._prepare(endpoint)
         except (UnreachableError, OlderBuildError) as error:
@@ -141,14 +114,17 @@ class Call:
             response = await self._send(endpoint, seen, last)
             reply = parse_reply(self.request, response)
         except httpx.RequestError as error:
-            if not isinstance(error, _NOT_SENT):
+            if not isinstance(error, NOT_SENT):
+                self.reconnect_by = math.inf
                 self._doubt(endpoint)
             if isinstance(error, httpx.ReadTimeout):
                 self.claim_timeout *= 2
             self._failed(UnreachableError(f"{endpoint.address} did not respond: {error!r}"))
             return None
         except ProblemError as error:
-            self.refusal_time = time.monotonic() - began
+            self.refusal_time, self.reconnect_by = time.monotonic() - began, math.inf
+            if isinstance(error, BehindError) and not self.request.stream:
+                self.catch_up.note(endpoint, error, began)
             self._failed(error)
             try:
                 return await self._refused(endpoint, error, response)
@@ -159,6 +135,7 @@ class Call:
         except BaseException:  # A cancelled write may still arrive.
             self._doubt(endpoint)
             raise
+        endpoint.failing = False
         self._remember(endpoint)
         for line in reply.lines if self.request.lines else ():
             self.scope.vector.merge(line.get("version_vector", ""))
@@ -169,18 +146,20 @@ class Call:
         if self.request.write and not self.request.anywhere and not self.bound:
             self.only_region = "" if endpoint.router else endpoint.region
             if endpoint.router and self.request.chosen_key:
-                ready = await self.world.probe(endpoint, "/readyz", self.deadline)
+                ready = await self.world.get_headers(endpoint, "/readyz", self.deadline)
                 self.only_region = ready.get("X-Served-By", endpoint.region)
 
     async def _send(self, endpoint: Endpoint, seen: str, last: bool) -> httpx.Response:
         request, timeout = self.request, self._remaining()
         if request.anywhere:
             timeout = min(timeout, self.claim_timeout)
-        elif not request.write and not last:
+        elif not request.write and (not last or (self.catch_up.refused and self.catch_up.first_round)):
             timeout = min(timeout, _READ_TIMEOUT)
         if request.stream and endpoint.region == self.home:  # No other region reports changes of its pinned keys.
             seen = ""
         headers = {"X-Min-Version-Vector": seen, "X-Only-Region": self.only_region} | self.scope.trace | request.headers
+        if self.catch_up.timed_out() and not request.waits_for_peers:
+            headers["Prefer"] = ", ".join(filter(None, [headers.get("Prefer"), "wait=0"]))
         request = replace(request, headers={name: value for name, value in headers.items() if value})
         route = re.split("[/?]", request.path)[1]
         began, status, region = time.monotonic(), None, endpoint.region
@@ -192,14 +171,8 @@ class Call:
                 self.scope.vector.merge(response.headers.get("X-Version-Vector", ""), seen if covers else None)
             return response
         finally:
-            self._observe(Attempt(endpoint.address, region, request.method, route, status, time.monotonic() - began))
-
-    def _observe(self, attempt: Attempt) -> None:
-        if observe := self.world.options.get("observe"):
-            try:
-                observe(attempt)
-            except Exception:  # A faulty observer must not turn a committed write into a failure.
-                logging.getLogger("pangea").exception("The function given as observe failed.")
+            seconds = time.monotonic() - began
+            self.world.observe(Attempt(endpoint.address, region, request.method, route, status, seconds))
 
     def _remember(self, endpoint: Endpoint) -> None:
         if self.request.chosen_key:
@@ -217,14 +190,14 @@ class Call:
                 self.excluded.add(endpoint)
 
     def _failed(self, error: PangeaError) -> None:
-        self.error = max(error, self.error, key=_weight)
+        self.error = max(error, self.error, key=weight)
 
     async def _refused(self, endpoint: Endpoint, error: ProblemError, response: httpx.Response) -> Reply | None:
         request, name = self.request, error.name
         if (seconds := response.headers.get("Retry-After", "")).isdecimal():
             self.retry_after = float(seconds)
         if name in ("not-ready", "no-region-ready"):
-            endpoint.failed_at = time.monotonic()
+            endpoint.mark_failing()
         if is_ambiguous(error) or response.headers.get("X-Repeated") == "true":
             self._doubt(endpoint)
 
@@ -239,12 +212,12 @@ class Call:
             if not await self.world.endpoints_in(self.home, self.deadline):
                 raise error
         elif (
-            name in _TRY_EACH_ONCE
+            name in TRY_EACH_ONCE
             or (name == "absent" and request.path.startswith("/erasures/"))
             or (name == "not-caught-up" and request.stream)
         ):
             self.last_round = True
-        elif name not in _TRY_NEXT and error.status != 429 and not is_ambiguous(error):
+        elif name not in TRY_NEXT and error.status != 429 and not is_ambiguous(error):
             if error.status != 503:
                 raise error
             if request.conditional:  # End the round, since the next region could accept the condition too.

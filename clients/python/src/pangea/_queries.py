@@ -9,7 +9,7 @@ from typing_extensions import Self
 
 from . import _streams, _types, _wire
 from ._batch import send_lines
-from ._call import Scope
+from ._scope import Scope
 from ._types import Ack, Change, Conflict, Erasure, Kind, Matched, Record, TagQuery
 from ._wire import Request, path_of, query_string, segment
 from .errors import NotFoundError, ProblemError, UnreachableError
@@ -30,6 +30,16 @@ class BaseSession:
     def cookie(self) -> str:
         """The version vector, encoded for a cookie. Pass it to `Client.session` in the user's next request."""
         return quote(self.seen, safe="")
+
+    @property
+    def stale(self) -> bool:
+        """Whether the policy "stale" has let a read return data that may be older than what the session has seen."""
+        return self._scope.vector.stale
+
+    @property
+    def was_reset(self) -> bool:
+        """Whether the policy "reset" has made the session forget what it had seen."""
+        return self._scope.vector.was_reset
 
     def reset(self) -> None:
         """Forget what the session has seen, so that reads may return older data."""
@@ -147,6 +157,7 @@ class QuerySession(BaseSession):
     async def erase(self, *, prefixes: Sequence[str] = (), keys: Sequence[str] = (), ack: Ack | None = None) -> str:
         """Start to erase records from all regions and logs, and return the id of the erasure."""
         request = replace(_wire.erasure_request("/erasures", prefixes, keys), write=True, anywhere=True)
+        request.waits_for_peers = True
         request.headers["X-Ack"] = ack or ("all" if self._scope.world.ack == "all" else "peer")
         return str((await self._scope.call(request)).body["id"])
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 import httpx
 
-from ._call import Scope
+from ._scope import Scope
 from ._types import Change, Json, Record, parse_record
 from ._wire import Request, query_string
 from .errors import ProblemError, UnreachableError, _problem

@@ -10,13 +10,25 @@ import queue
 import ssl
 import time
 import weakref
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable
+from typing import TypeVar, cast
 
 import anyio
 import httpx
 
+T = TypeVar("T")
+
 _CONNECT_TIMEOUT = 2.0
 _FEED_TIMEOUT = 15.0
+
+
+def run(call: Awaitable[T]) -> T:
+    """Return the result of a coroutine that never suspends."""
+    try:
+        next(call.__await__())
+    except StopIteration as done:
+        return cast(T, done.value)
+    raise RuntimeError("A blocking call tried to wait for an event loop.")
 
 
 def _set_timeout(request: httpx.Request, seconds: float) -> None:
@@ -28,15 +40,16 @@ def _set_timeout(request: httpx.Request, seconds: float) -> None:
 class BlockingTransport:
     """The connections to one address. Feeds and health checks are not `pooled`, so they never wait for calls."""
 
-    def __init__(self, tls: ssl.SSLContext, size: int) -> None:
+    def __init__(self, tls: ssl.SSLContext, size: int, proxy: httpx.Proxy | None) -> None:
         # A shared pool of httpx can mistake a connection that another thread has just used for a broken one,
         # and close it. So each thread borrows a pool of its own, which has one connection.
-        self._calls = [httpx.HTTPTransport(tls) for _ in range(size)]
+        self._calls = [httpx.HTTPTransport(tls, proxy=proxy) for _ in range(size)]
         self._idle: queue.LifoQueue[httpx.HTTPTransport] = queue.LifoQueue()
         for connection in self._calls:
             self._idle.put(connection)
-        self._health = httpx.HTTPTransport(tls)
-        self._feeds = httpx.HTTPTransport(tls, limits=httpx.Limits(max_connections=None, max_keepalive_connections=0))
+        self._health = httpx.HTTPTransport(tls, proxy=proxy)
+        unlimited = httpx.Limits(max_connections=None, max_keepalive_connections=0)
+        self._feeds = httpx.HTTPTransport(tls, proxy=proxy, limits=unlimited)
 
     async def send(self, request: httpx.Request, timeout: float, pooled: bool, stream: bool) -> httpx.Response:
         deadline = time.monotonic() + timeout
@@ -91,10 +104,10 @@ class BlockingTransport:
 class AsyncTransport:
     """The counterpart of BlockingTransport for asyncio."""
 
-    def __init__(self, tls: ssl.SSLContext, size: int) -> None:
+    def __init__(self, tls: ssl.SSLContext, size: int, proxy: httpx.Proxy | None) -> None:
         # A pool of httpx never frees a connection whose first request was cancelled. So each request borrows a pool
         # of its own, which has one connection, and is discarded after any failure.
-        self._tls = tls
+        self._tls, self._proxy = tls, proxy
         self._idle: list[httpx.AsyncHTTPTransport] = []
         self._open: weakref.WeakSet[httpx.AsyncHTTPTransport] = weakref.WeakSet()
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -115,7 +128,8 @@ class AsyncTransport:
     def _borrow(self, stream: bool) -> httpx.AsyncHTTPTransport:
         if self._idle and not stream:
             return self._idle.pop()
-        pool = httpx.AsyncHTTPTransport(self._tls, limits=httpx.Limits(max_keepalive_connections=0 if stream else 1))
+        limits = httpx.Limits(max_keepalive_connections=0 if stream else 1)
+        pool = httpx.AsyncHTTPTransport(self._tls, proxy=self._proxy, limits=limits)
         self._open.add(pool)
         return pool
 
@@ -147,6 +161,3 @@ class AsyncTransport:
             yield response.aiter_bytes()
 
     sleep = staticmethod(asyncio.sleep)
-
-
-Transport = BlockingTransport | AsyncTransport

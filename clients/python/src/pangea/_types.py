@@ -13,6 +13,7 @@ from .errors import PangeaError, _problem
 Json = dict[str, Any]
 Kind = Literal["profile", "prefs", "counter", "tags", "text", "handle", "stock"]
 Ack = Literal["local", "peer", "all"]
+OnBehind = Literal["fail", "stale", "reset"]
 Expiry = timedelta | datetime | float | str
 
 
@@ -32,11 +33,15 @@ class ClientOptions(TypedDict, total=False):
     """The settings of a client."""
 
     timeout: float
+    reconnect_timeout: float
+    on_behind: OnBehind
+    behind_timeout: float
     ack: Ack
     token: str | None
     token_file: str | os.PathLike[str] | None
     ca_file: str | os.PathLike[str] | None
     tls: ssl.SSLContext | None
+    proxy: str | None
     max_connections: int
     observe: Callable[[Attempt], None] | None
 

@@ -25,6 +25,8 @@ class Vector:
     def __init__(self, text: str = "") -> None:
         self._lock = threading.RLock()
         self._logs = _parse(text)
+        self.stale = False  # a read was repeated without the vector
+        self.was_reset = False  # a call was repeated after it cleared the vector
 
     def __str__(self) -> str:
         with self._lock:

@@ -12,7 +12,7 @@ from urllib.parse import quote, urlencode
 
 import httpx
 
-from ._types import Ack, Expiry, Json, Kind, LineOptions, Record, TagQuery, WriteOptions, parse_record
+from ._types import Ack, Expiry, Json, Kind, LineOptions, OnBehind, Record, TagQuery, WriteOptions, parse_record
 from .errors import _problem
 
 
@@ -31,6 +31,7 @@ class Request:
     stream: bool = False
     write: bool = False
     conditional: bool = False  # two regions could each accept its condition
+    waits_for_peers: bool = False  # "Prefer: wait" would also shorten its wait for other regions
     anywhere: bool = False  # it may be repeated in any region
     claimants: dict[int, str] = field(default_factory=dict)  # of an atomic batch, by line from 1
     chosen_key: str = ""  # the idempotency key, if the application chose it
@@ -111,6 +112,12 @@ def check_options(options: Mapping[str, object], allowed: type) -> None:
         raise TypeError(f"The option {min(unknown)!r} is unknown. Use {', '.join(allowed.__annotations__)}.")
 
 
+def check_policy(on_behind: OnBehind) -> OnBehind:
+    if on_behind not in get_args(OnBehind):
+        raise ValueError(f'on_behind must be "fail", "stale" or "reset", not {on_behind!r}.')
+    return on_behind
+
+
 def check_header(name: str, value: str) -> str:
     if not (isinstance(value, str) and value.strip() and value.isascii() and value.isprintable()):
         raise ValueError(f"{name} must be a non-empty string of printable ASCII.")
@@ -178,7 +185,9 @@ def write_request(method: str, path: str, body: bytes, options: WriteOptions, ac
         raise ValueError("An idempotency key cannot have control characters, or spaces at its ends.")
     headers["Idempotency-Key"] = chosen or new_idempotency_key()
     headers["X-Ack"] = check_header("ack", options.get("ack") or ack)
-    return Request(method, path, body, headers, write=True, conditional=is_conditional(members), chosen_key=chosen)
+    request = Request(method, path, body, headers, write=True, conditional=is_conditional(members), chosen_key=chosen)
+    request.waits_for_peers = headers["X-Ack"] != "local"
+    return request
 
 
 def erasure_request(path: str, prefixes: Sequence[str], keys: Sequence[str]) -> Request:
@@ -186,8 +195,12 @@ def erasure_request(path: str, prefixes: Sequence[str], keys: Sequence[str]) -> 
     return Request("POST", path, encode({"prefixes": prefixes, "keys": keys}), keys=prefixes + keys)
 
 
+def _index_value(value: object) -> str | float:
+    if not isinstance(value, str | int | float):
+        raise TypeError(f"An index is queried by booleans, strings and numbers, not by {value!r}.")
+    return json.dumps(value) if isinstance(value, bool) else value
+
+
 def index_range(equal: Sequence[object], start: object, stop: object) -> Json:
-    for value in (*equal, start or "", stop or ""):
-        if isinstance(value, bool) or not isinstance(value, str | int | float):
-            raise TypeError(f"An index is queried by strings and numbers, not by {value!r}.")
-    return {"eq": equal, "from": start, "to": stop}
+    bounds = {name: _index_value(value) for name, value in (("from", start), ("to", stop)) if value is not None}
+    return {"eq": [_index_value(value) for value in equal], **bounds}

@@ -18,5 +18,5 @@ def pangea_sandbox() -> Iterator[Sandbox]:
 @pytest.fixture
 def pangea_client(pangea_sandbox: Sandbox) -> Iterator[Client]:
     """A client for the sandbox."""
-    with Client(list(pangea_sandbox.addresses.values())) as client:
+    with Client(list(pangea_sandbox.regions.values())) as client:
         yield client

@@ -18,6 +18,7 @@ class Sandbox:
 
     It runs $PANGEA_BIN, or `pangea` from PATH. `indexes` are written as in topology.yaml.
     `timeout` bounds, in seconds, the start, the removal and each fault.
+    `regions` has the URL of each region, beginning with the first. `address` and `addresses` are routers.
     """
 
     def __init__(
@@ -38,6 +39,8 @@ class Sandbox:
         ready = json.loads(line)
         self.address: str = ready["address"]
         self.addresses: dict[str, str] = dict(sorted(ready["addresses"].items(), key=lambda a: a[1] != self.address))
+        # Release 0.4.0 of the program reports only routers.
+        self.regions: dict[str, str] = {name: ready.get("regions", self.addresses)[name] for name in self.addresses}
         self.root: str = ready["root"]
 
     def chaos(self, *words: str) -> None:

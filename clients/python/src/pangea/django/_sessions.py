@@ -1,0 +1,129 @@
+"""A session engine for Django, and the middleware that lets a session follow its user across regions."""
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import Any
+
+from django.conf import settings
+from django.contrib.sessions import middleware
+from django.contrib.sessions.backends.base import VALID_KEY_CHARS, CreateError, SessionBase, UpdateError
+from django.core.exceptions import ImproperlyConfigured
+from django.utils.crypto import get_random_string
+
+from .. import Batch, BehindError, ConditionError, NotAcknowledgedError, PangeaError, ProblemError, Session
+from ._client import get_client
+from ._keys import digest, ended_key, record_key, user_prefix
+from ._logout import write_durably
+
+_USER_ID = "_auth_user_id"
+
+
+class SessionStore(SessionBase):  # type: ignore[misc]
+    """A session in a prefs record with the fields "data", "live" and, if it is in its user's list, "listed".
+
+    Only the creation writes "live". A deletion wins over concurrent saves, except those of a region that restarted
+    while it was cut off. Such a save brings back "data" but not "live", so the log-out still wins.
+    """
+
+    _session_key: str | None
+    _unused_key: str | None = None
+
+    def __init__(self, session_key: str | None = None, seen: str | None = None) -> None:
+        super().__init__(session_key)
+        # Older data could revive a session, so calls fail whatever the client's policy is. But they fail early.
+        scope = get_client().session(seen if self.session_key else None, on_behind="fail")._scope
+        self._db = Session(replace(scope, behind_timeout=scope.world.behind_timeout))
+
+    def load(self) -> dict[str, Any]:
+        try:
+            data = self._read() if self.session_key else None
+        except ProblemError as error:
+            if not (isinstance(error, BehindError) or error.status in (400, 431)):
+                raise
+            # The vector may never be reached. A new session neither locks the user out nor shows older data.
+            self._db.reset()
+            self._abandon()
+            data = None
+        if data is None:
+            self._session_key = None
+        return data or {}
+
+    def _read(self) -> dict[str, Any] | None:
+        fields = self._db.prefs(record_key(self.session_key))
+        if not fields or not fields.get("live"):
+            return None
+        data = dict(self.decode(fields["data"]))
+        if _USER_ID in data and not fields.get("listed") and self._db.profile(ended_key(data[_USER_ID])):
+            self._abandon()
+            return None
+        return data
+
+    def _abandon(self) -> None:
+        """End a session that its user can no longer log out of. It is not loaded again, even if that fails."""
+        key, self._session_key = self.session_key, None
+        self.delete(key)
+
+    def exists(self, session_key: str | None) -> bool:
+        return bool(session_key and (self._db.prefs(record_key(session_key)) or {}).get("live"))
+
+    def create(self) -> None:
+        # A key of 165 random bits needs no condition, which would keep the write in one region.
+        self._session_key = self._unused_key = get_random_string(32, VALID_KEY_CHARS)
+        try:
+            self.save(must_create=True)
+        finally:
+            self._unused_key = None
+        self.modified = True
+
+    def save(self, must_create: bool = False) -> None:
+        data = self._get_session(no_load=must_create)
+        if self.session_key is None:
+            return self.create()
+        try:
+            with suppress(NotAcknowledgedError):  # The session is stored, and its vector leads to that region.
+                self._db.atomic(self._writes(data, must_create))
+        except ConditionError as error:
+            raise (CreateError if must_create else UpdateError) from error
+
+    def _writes(self, data: dict[str, Any], must_create: bool) -> Batch:
+        key, expiry = record_key(self.session_key), self.get_expiry_date().astimezone()
+        batch, fields = Batch(), {"data": self.encode(data)}
+        if _USER_ID in data:
+            fields["listed"] = True
+            batch.put_profile(user_prefix(data[_USER_ID]) + digest(self.session_key), True, expires=expiry)
+        if must_create:
+            may_exist = self.session_key != self._unused_key
+            return batch.patch_prefs(key, fields | {"live": True}, expires=expiry, if_absent=may_exist)
+        return batch.patch_prefs(key, fields, expires=expiry, if_exists=True)
+
+    def delete(self, session_key: str | None = None) -> None:
+        if key := session_key or self.session_key:
+            write_durably(self._db, Batch().delete("prefs", record_key(key)))
+
+    @classmethod
+    def clear_expired(cls) -> None:
+        """Do nothing, since the regions remove expired records."""
+
+
+class SessionMiddleware(middleware.SessionMiddleware):  # type: ignore[misc]
+    """Django's session middleware, with a second cookie for the version vector of the last save."""
+
+    def process_request(self, request: Any) -> None:
+        if not issubclass(self.SessionStore, SessionStore):
+            raise ImproperlyConfigured('This middleware needs SESSION_ENGINE = "pangea.django".')
+        name = settings.SESSION_COOKIE_NAME
+        request.session = self.SessionStore(request.COOKIES.get(name), request.COOKIES.get(f"{name}_seen"))
+
+    def process_response(self, request: Any, response: Any) -> Any:
+        try:
+            response = super().process_response(request, response)
+        except PangeaError as error:
+            handler = getattr(request, "_pangea_middleware", None)
+            if failure := handler and handler.process_exception(request, error):
+                return failure
+            raise
+        name = settings.SESSION_COOKIE_NAME
+        if cookie := response.cookies.get(name):
+            response.cookies[f"{name}_seen"] = request.session._db.cookie if cookie.value else ""
+            response.cookies[f"{name}_seen"].update(cookie)  # This copies the lifetime, scope and flags.
+        return response
