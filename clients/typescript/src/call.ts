@@ -1,4 +1,6 @@
 // Retries and failover, by the rules in docs/client-rules.md.
+import { CatchUp } from "./behind.js";
+import type { Endpoint } from "./endpoint.js";
 import {
   isProblem,
   OlderBuildError,
@@ -9,8 +11,9 @@ import {
 } from "./errors.js";
 import { type Context, mayHaveWritten, parseReply, type Reply, type Request } from "./exchange.js";
 import { backoff, type Deadline } from "./time.js";
-import type { HttpResponse } from "./transport.js";
-import type { Destination, Endpoint, NamedWrite } from "./world.js";
+import { type HttpResponse, wasInterrupted } from "./transport.js";
+import { Vector } from "./vector.js";
+import type { Destination, NamedWrite } from "./world.js";
 
 const READ_ATTEMPT_MS = 2000;
 const FIRST_REPEATABLE_ATTEMPT_MS = 3000;
@@ -27,6 +30,9 @@ export class Call {
   #home?: string;
   /** The only address to try, because it is merely busy and the write is conditional. */
   #busy?: Endpoint;
+  /** When to give up on the write's only address, if it still accepts no connection. */
+  #reconnectBy = Infinity;
+  readonly #catchUp: CatchUp;
   #lastError?: Error;
   #retryAfter = Infinity;
   #repeatableTimeout = FIRST_REPEATABLE_ATTEMPT_MS;
@@ -37,6 +43,7 @@ export class Call {
     readonly deadline: Deadline,
     readonly named?: NamedWrite,
   ) {
+    this.#catchUp = new CatchUp(context, request);
     this.#destination = named?.destination;
     this.#home = request.region ?? context.world.homeOf(request.keys);
   }
@@ -45,11 +52,14 @@ export class Call {
     try {
       for (let round = 0; this.deadline.left > 0; round++) {
         if (this.context.world.transport.closed) throw new UnavailableError("The client is closed.");
-        const reply = await this.#round();
+        const reply = await this.#round(round === 0);
         if (reply) return reply;
-        await this.deadline.pause(backoff(round) + this.#retryAfter);
+        const maxPause = Math.min(this.#catchUp.maxPause, Math.max(this.#reconnectBy - performance.now(), 0));
+        if (this.#catchUp.isBehind) this.#applyPolicy();
+        else await this.deadline.pause(Math.min(backoff(round) + this.#retryAfter, maxPause));
       }
       this.deadline.signal?.throwIfAborted();
+      if (!this.#destination) this.#catchUp.timeOut();
       const cause = this.#lastError;
       if (cause instanceof ProblemError) throw cause;
       throw new UnavailableError(cause?.message ?? "No address has responded in time.", { cause });
@@ -58,20 +68,34 @@ export class Call {
     }
   }
 
+  /** Prepares to repeat a call whose session is behind, or throws the refusal. */
+  #applyPolicy(): void {
+    const refusal = this.#catchUp.refusal!;
+    if (this.#destination || !this.#catchUp.applyPolicy()) throw refusal;
+    if (this.deadline.left > 0) this.#lastError = undefined;
+  }
+
   /** Tries each address once. It returns nothing if another round may help. */
-  async #round(): Promise<Reply | undefined> {
+  async #round(isFirst: boolean): Promise<Reply | undefined> {
     const endpoints = this.#candidates();
     const refusals: Error[] = [];
     this.#retryAfter = Infinity;
+    this.#catchUp.beginRound();
     for (const endpoint of endpoints) {
       if (this.deadline.left === 0) return;
-      const result = await this.#attempt(endpoint, endpoint === endpoints.at(-1));
+      if (endpoint.failing && this.#catchUp.isBehind) continue;
+      const sentAt = performance.now();
+      const isLast = endpoint === endpoints.at(-1) && !(isFirst && this.#catchUp.refusal);
+      const result = await this.#attempt(endpoint, isLast);
       if (!(result instanceof Error)) return result;
+      if (this.context.only) throw result;
       if (!this.#lastError || (this.deadline.left > 0 && !isProblem(this.#lastError, "not-caught-up"))) {
         this.#lastError = result;
       }
+      this.#busy = undefined;
+      if (this.#catchUp.record(result, endpoint, sentAt)) continue;
       const step = await this.#stepAfter(result, endpoint);
-      if (step === "pause") return;
+      if (step === "pause") return void this.#catchUp.beginRound(); // This address has the session, or knows its home.
       if (step === "refused") refusals.push(result);
     }
     const refusal =
@@ -86,14 +110,14 @@ export class Call {
   }
 
   #candidates(): Endpoint[] {
-    const only = this.#bound?.endpoint ?? this.#busy;
+    const only = this.context.only ?? this.#bound?.endpoint ?? this.#busy;
     if (only) return [only];
     const all = this.context.world.endpoints();
     const atHome = all.filter(({ region }) => this.#home && region === this.#home);
     if (this.request.region && atHome.length === 0) {
       throw new UnavailableError(`Only the region ${this.#home} can serve this. Add one of its addresses.`);
     }
-    const preferred = all.filter((e) => !e.failedRecently && this.#prefers(e));
+    const preferred = all.filter((e) => !e.failing && this.#prefers(e));
     return atHome.length > 0 ? atHome : [...new Set([...preferred, ...all])];
   }
 
@@ -119,6 +143,9 @@ export class Call {
       if (!(thrown instanceof PangeaError)) throw thrown;
       error = thrown;
       if (isProblem(error, "not-ready", "no-region-ready", "other-region")) endpoint.markFailed();
+      const disconnected = this.#bound && !response && error instanceof UnavailableError;
+      const reconnectBy = begun + this.context.world.defaults.reconnectTimeout;
+      this.#reconnectBy = disconnected ? Math.min(this.#reconnectBy, reconnectBy) : Infinity;
       if (request.write && (mayHaveWritten(error) || response?.headers["x-repeated"] === "true")) {
         this.#destination = { endpoint, region };
         if (this.named) this.named.destination = this.#destination;
@@ -126,7 +153,11 @@ export class Call {
       return error;
     } finally {
       this.#retryAfter = Math.min(this.#retryAfter, 1000 * Number(response?.headers["retry-after"]) || 0);
-      this.#observe(endpoint, performance.now() - begun, response, error);
+      this.context.world.observe(request, response, {
+        address: endpoint.address,
+        error,
+        milliseconds: performance.now() - begun,
+      });
     }
   }
 
@@ -135,21 +166,25 @@ export class Call {
     if (!this.request.write || this.request.repeatable) return undefined;
     if (this.#bound) return this.#bound.region;
     if (!endpoint.isRouter) return endpoint.region;
-    return this.named && (await this.deadline.wait(endpoint.probe("/readyz")))["x-served-by"];
+    return this.named && (await this.deadline.wait(endpoint.healthHeaders("/readyz")))["x-served-by"];
   }
 
   async #send(endpoint: Endpoint, region: string | undefined, isLast: boolean): Promise<HttpResponse> {
     const { request, deadline } = this;
-    const { vector } = this.context;
+    const vector = this.#catchUp.stale ? new Vector() : this.context.vector;
     const seen = vector.toString();
     const minimum = seen && !this.#prefers(endpoint) ? seen : undefined;
-    const headers = { "x-min-version-vector": minimum, "x-only-region": region, ...request.headers };
+    const headers = {
+      "x-min-version-vector": minimum,
+      "x-only-region": region,
+      ...request.headers,
+      prefer: this.#catchUp.prefer,
+    };
     let timeout = request.write || isLast ? Infinity : READ_ATTEMPT_MS;
     if (request.repeatable) timeout = this.#repeatableTimeout;
-    const begun = performance.now();
     try {
       const limit = Math.min(timeout, deadline.left);
-      const response = await endpoint.transport.send(endpoint.address, { ...request, headers }, limit, deadline.signal);
+      const response = await endpoint.send({ ...request, headers }, limit, deadline.signal);
       const received = response.headers["x-version-vector"];
       const isSnapshot = !request.write && !request.purpose && !request.path.startsWith("/handle/");
       if (isSnapshot && response.status === 200) vector.shorten(seen, received);
@@ -157,10 +192,7 @@ export class Call {
       if (response.status !== 503 && request.purpose !== "feed") vector.merge(received);
       return response;
     } catch (error) {
-      const took = performance.now() - begun;
-      if (took > timeout / 2) this.#repeatableTimeout *= 2;
-      // A cancellation or a very short timeout says nothing about the address.
-      if (error instanceof PangeaError && (deadline.left > 1 || took > READ_ATTEMPT_MS / 2)) endpoint.markFailed();
+      if (wasInterrupted(error)) this.#repeatableTimeout *= 2;
       throw error;
     }
   }
@@ -168,8 +200,7 @@ export class Call {
   /** Decides how to go on after an error, and throws the error if it is final. */
   async #stepAfter(error: Error, endpoint: Endpoint): Promise<Step> {
     const { world } = this.context;
-    this.#busy = undefined;
-    if (this.#settles(error)) throw error;
+    if (this.#settles(error) || performance.now() >= this.#reconnectBy) throw error;
     if (mayHaveWritten(error)) {
       if (this.#bound && endpoint.isRouter) throw error;
       return this.#bound ? "pause" : "next";
@@ -179,7 +210,7 @@ export class Call {
     if (isProblem(error, "rights-away", "index-building", "no-index", "trimmed")) return "refused";
     if (error.code === "absent" && this.request.path.startsWith("/erasures/")) return "refused";
     if (error.code === "not-caught-up" && this.request.purpose === "feed") return "refused";
-    if (isProblem(error, "not-ready", "no-region-ready", "not-caught-up", "other-region")) return "next";
+    if (isProblem(error, "not-ready", "no-region-ready", "other-region")) return "next";
     if (error.code === "pinned" && error.problem.home && !this.#bound) {
       world.learnHome(error.problem);
       this.#home = error.problem.home;
@@ -197,24 +228,5 @@ export class Call {
     if (isProblem(error, "not-acknowledged")) return !(repeatable && path.startsWith("/batch"));
     if (isProblem(error, "idempotency-key-reused")) return true;
     return path.startsWith("/handle/") && isProblem(error, "taken", "absent");
-  }
-
-  #observe({ address }: Endpoint, milliseconds: number, response?: HttpResponse, error?: Error): void {
-    const { method, path } = this.request;
-    const route = path.split(/[/?]/)[1] ?? "";
-    const region = response?.headers["x-served-by"];
-    try {
-      this.context.world.defaults.observe?.({
-        address,
-        method,
-        route,
-        region,
-        status: response?.status,
-        error,
-        milliseconds,
-      });
-    } catch {
-      // A faulty observer must not turn a committed write into a failure.
-    }
   }
 }

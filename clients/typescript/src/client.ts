@@ -1,8 +1,8 @@
 import { unescape } from "node:querystring";
 import { setTimeout as sleep } from "node:timers/promises";
-import { OlderBuildError, PangeaError, ProblemError } from "./errors.js";
-import type { Request } from "./exchange.js";
-import type { Ack, CallOptions, ClientOptions } from "./options.js";
+import { newPolicy } from "./behind.js";
+import { isOutage, type Request } from "./exchange.js";
+import type { Ack, CallOptions, ClientOptions, SessionOptions } from "./options.js";
 import type { Erasure, Matched, Subject } from "./records.js";
 import { send } from "./send.js";
 import { Session } from "./session.js";
@@ -22,10 +22,14 @@ export class Client {
   }
 
   /** Continues a session from its `cookie` or `seen`. If that is missing or invalid, the session is empty. */
-  session(cookie?: string | null): Session {
+  session(cookie?: string | null, options?: SessionOptions): Session {
     const vector = new Vector();
     if (typeof cookie === "string" && cookie.length <= MAX_COOKIE_LENGTH) vector.merge(unescape(cookie));
-    return new Session({ world: this.#world, vector });
+    return new Session({
+      world: this.#world,
+      vector,
+      policy: newPolicy(options?.onBehind ?? this.#world.defaults.onBehind),
+    });
   }
 
   /** Counts what `erase` would remove. */
@@ -71,15 +75,10 @@ export class Client {
   }
 
   async #send(request: Request, options?: CallOptions): Promise<Body> {
-    return (await send({ world: this.#world, vector: new Vector() }, request, options)).body;
+    return (await send({ world: this.#world, vector: new Vector(), policy: newPolicy() }, request, options)).body;
   }
 }
 
 function subjectRequest(path: string, { prefixes = [], keys = [] }: Subject): Request {
   return { method: "POST", path, body: JSON.stringify({ prefixes, keys }), keys: [...prefixes, ...keys] };
-}
-
-function isOutage(error: unknown): boolean {
-  if (error instanceof ProblemError) return error.status >= 500;
-  return error instanceof PangeaError && !(error instanceof OlderBuildError);
 }

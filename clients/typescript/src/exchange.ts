@@ -1,5 +1,7 @@
 // Requests and replies, as calls see them.
-import { PangeaError, ProblemError, UnavailableError } from "./errors.js";
+import type { Policy } from "./behind.js";
+import type { Endpoint } from "./endpoint.js";
+import { OlderBuildError, PangeaError, ProblemError, UnavailableError } from "./errors.js";
 import type { HttpRequest, HttpResponse } from "./transport.js";
 import type { Vector } from "./vector.js";
 import { type Body, problemOf } from "./wire.js";
@@ -9,6 +11,9 @@ import type { World } from "./world.js";
 export interface Context {
   world: World;
   vector: Vector;
+  policy: Policy;
+  /** Limits each call to one attempt at this address. */
+  only?: Endpoint;
 }
 
 export interface Request extends HttpRequest {
@@ -61,6 +66,12 @@ function errorOf({ status, text }: HttpResponse): PangeaError {
   if (problem) return problem;
   if (status < 400 || status === 408 || status >= 500) return new PangeaError(title);
   return new ProblemError({ status, type: "other", title });
+}
+
+/** Reports whether an error is due to the state of the regions, rather than to the request. */
+export function isOutage(error: unknown): boolean {
+  if (error instanceof ProblemError) return error.status >= 500;
+  return error instanceof PangeaError && !(error instanceof OlderBuildError);
 }
 
 /** Reports whether an attempt that failed with this error may have taken effect. */

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { ClientRateLimitInfo, Options, Store } from "express-rate-limit";
-import { type Client, isProblem } from "./index.js";
+import { type Client, PangeaError } from "./index.js";
 
 /** A counter outlives its window by this time, since the clocks of applications and regions differ. */
 const GRACE_MS = 60_000;
@@ -26,9 +26,10 @@ export class PangeaRateLimitStore implements Store {
     this.#windowMs = windowMs;
   }
 
-  async get(caller: string): Promise<ClientRateLimitInfo> {
+  async get(caller: string): Promise<ClientRateLimitInfo | undefined> {
     const { key, resetTime } = this.#window(caller);
-    return { totalHits: Math.max(Number(await this.#client.session().counter(key)), 0), resetTime };
+    const totalHits = Number(await this.#client.session().counter(key));
+    return totalHits > 0 ? { totalHits, resetTime } : undefined;
   }
 
   async increment(caller: string): Promise<ClientRateLimitInfo> {
@@ -42,7 +43,9 @@ export class PangeaRateLimitStore implements Store {
     try {
       await this.#client.session().add(this.#window(caller).key, -1, { ifExists: true, ack: "local" });
     } catch (error) {
-      if (!isProblem(error, "gone")) throw error; // The hit was counted in an earlier window.
+      // After `gone` the hit was counted in an earlier window, and after other errors it may stay counted.
+      // Older versions of express-rate-limit do not catch a rejection, which would end the process.
+      if (!(error instanceof PangeaError)) throw error;
     }
   }
 

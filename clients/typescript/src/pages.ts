@@ -15,8 +15,8 @@ export interface Source {
 }
 
 export function indexSource(index: string, { equal, from, to, class: kind }: IndexQuery): Source {
-  if (equal?.some((value) => !["string", "number", "bigint"].includes(typeof value))) {
-    throw new TypeError("equal must have only strings and numbers.");
+  if (equal?.some((value) => !["string", "number", "bigint", "boolean"].includes(typeof value))) {
+    throw new TypeError("equal must have only strings, numbers and booleans.");
   }
   return { path: pathOf("index", index), query: { eq: equal, from, to }, kind };
 }

@@ -14,6 +14,11 @@ export function ignoreAbsent(error: unknown): undefined {
   if (!isProblem(error, "absent")) throw error;
 }
 
+/** Gives this package's integrations access to the state of a session. */
+export function contextOf(session: Reader): Context {
+  return session["context"];
+}
+
 /** The reads of a session. Type arguments describe stored JSON, and are not checked at run time. */
 export class Reader {
   constructor(protected readonly context: Context) {}

@@ -32,6 +32,16 @@ export class Session extends Reader {
     return encodeURIComponent(this.seen);
   }
 
+  /** Whether the policy `stale` has let a read return older data than the session had seen. */
+  get stale(): boolean {
+    return this.context.policy.stale;
+  }
+
+  /** Whether the policy `reset` has cleared the session. The user's latest writes may then be missing. */
+  get wasReset(): boolean {
+    return this.context.policy.resets > 0;
+  }
+
   /** Forgets what the session has seen. This ends `not-caught-up` errors, but later reads may show older data. */
   reset(): void {
     this.context.vector.clear();

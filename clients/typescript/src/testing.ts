@@ -6,7 +6,7 @@ import { Client, PangeaError } from "./index.js";
 export interface SandboxOptions<Region extends string = string> {
   /** The default is one region, `us`. */
   regions?: readonly Region[];
-  /** Index definitions by name, as in topology.yaml. */
+  /** Index definitions by name, with all keys of topology.yaml, such as `suffix` and `pointers`. */
   indexes?: object;
   /** How long the start may take, in milliseconds. The default is five minutes, since Postgres may be downloaded. */
   timeout?: number;
@@ -14,9 +14,12 @@ export interface SandboxOptions<Region extends string = string> {
 
 /** A throw-away world. */
 export interface Sandbox<Region extends string = string> {
+  /** The addresses of the regions, in the given order. Pass `Object.values(sandbox.regions)` to a client. */
+  regions: Record<Region, string>;
   /** A client of `address`, which is the first region's router. */
   client: Client;
   address: string;
+  /** The addresses of the routers. */
   addresses: Record<Region, string>;
   /** The folder for `pangea --root`. */
   root: string;
@@ -50,10 +53,13 @@ export async function startSandbox<Region extends string = "us">(
   clearTimeout(timer);
   if (typeof line !== "string") throw new PangeaError(`The sandbox did not start: ${log.trim()}`);
 
-  const world = JSON.parse(line) as Pick<Sandbox<Region>, "address" | "addresses" | "root">;
+  const world = JSON.parse(line) as Pick<Sandbox<Region>, "address" | "addresses" | "root"> & Partial<Sandbox<Region>>;
+  const urls = world.regions ?? world.addresses; // Release 0.4.0 of the program reports only routers.
+  const names = options.regions ?? (Object.keys(urls) as Region[]);
   const client = new Client({ addresses: [world.address] });
   return {
     ...world,
+    regions: Object.fromEntries(names.map((name) => [name, urls[name]])) as Record<Region, string>,
     client,
     async chaos(...words) {
       await promisify(execFile)(program, ["--root", world.root, "chaos", ...words]);

@@ -12,14 +12,23 @@ const MAX_CONNECTIONS = 256;
 const CONNECT_MS = 3000;
 /** This is shorter than the servers' idle timeout, so that the client closes first. */
 const IDLE_MS = 15_000;
+const INTERRUPTED = "the request timed out or was canceled";
+
+/** Reports whether the caller's timeout or signal has ended a request, rather than the server or the network. */
+export function wasInterrupted(error: unknown): boolean {
+  return error instanceof PangeaError && (error.cause as Error | undefined)?.message === INTERRUPTED;
+}
 
 export interface HttpRequest {
   method: string;
   path: string;
   headers?: Headers;
   body?: string;
-  /** A feed or probe neither waits for the connections of calls nor occupies them. */
-  purpose?: "feed" | "probe";
+  /**
+   * These requests neither wait for the connections of calls nor occupy them. A probe has a new connection, and does
+   * not keep the process alive.
+   */
+  purpose?: "feed" | "check" | "probe";
 }
 
 export interface HttpResponse {
@@ -36,22 +45,26 @@ export class Transport {
   readonly #agents = new Map<string, http.Agent>();
   readonly #credentials;
   readonly #tls;
+  readonly #newAgent;
 
   constructor(options: ClientOptions) {
     this.#credentials = credentials(options);
     this.#tls = options.tls;
+    this.#newAgent = options.agent;
   }
 
   /** Sends a request once. It fails with UnavailableError only if the server cannot have read the request. */
   async send(address: string, request: HttpRequest, timeout: number, signal?: AbortSignal): Promise<HttpResponse> {
     if (this.closed || signal?.aborted || timeout <= 0)
-      throw new UnavailableError(`${address} did not respond in time.`);
+      throw new UnavailableError(`${address} did not respond in time.`, { cause: new Error(INTERRUPTED) });
     const outgoing = this.#open(address, request);
-    const abort = () => outgoing.emit("error", new Error("the request timed out or was canceled"));
+    const abort = () => outgoing.emit("error", new Error(INTERRUPTED));
     const timers = [setTimeout(abort, timeout)];
+    if (request.purpose === "probe") timers[0]?.unref();
     signal?.addEventListener("abort", abort);
     let connected = false;
     outgoing.once("socket", (socket) => {
+      if (request.purpose === "probe") socket.unref();
       connected = !socket.connecting;
       if (connected) return;
       timers.push(setTimeout(() => connected || abort(), CONNECT_MS).unref());
@@ -78,7 +91,9 @@ export class Transport {
     const protocol = address.startsWith("https:") ? https : http;
     const pool = `${purpose ?? "call"} ${address}`;
     const maxSockets = purpose === "feed" ? Infinity : MAX_CONNECTIONS;
-    const agent = this.#agents.get(pool) ?? new protocol.Agent({ keepAlive: true, timeout: IDLE_MS, maxSockets });
+    const options = { keepAlive: purpose !== "probe", timeout: IDLE_MS, maxSockets };
+    const agent =
+      this.#agents.get(pool) ?? (this.#newAgent?.(options) as http.Agent | undefined) ?? new protocol.Agent(options);
     this.#agents.set(pool, agent);
     const token = this.#credentials.token();
     headers = defined({ ...headers, authorization: token && `Bearer ${token}` });

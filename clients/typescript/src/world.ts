@@ -1,64 +1,11 @@
-import { OlderBuildError, UnavailableError } from "./errors.js";
-import type { ClientOptions } from "./options.js";
+import { newPolicy } from "./behind.js";
+import { CHECK_MS, Endpoint } from "./endpoint.js";
+import type { Attempt, ClientOptions } from "./options.js";
 import { Deadline } from "./time.js";
-import { Transport } from "./transport.js";
-import type { Body, Headers } from "./wire.js";
+import { type HttpRequest, type HttpResponse, Transport } from "./transport.js";
+import type { Body } from "./wire.js";
 
-const MIN_FORMAT = 8;
-const PROBE_MS = 2000;
-const AVOID_MS = 5000;
 const MAX_REMEMBERED_WRITES = 10_000;
-
-/** An address, and what its `/healthz` has said. */
-export class Endpoint {
-  region?: string;
-  isRouter = false;
-  #checkedAt?: number;
-  #failedAt = -Infinity;
-  #checking?: Promise<void>;
-
-  constructor(
-    readonly address: string,
-    readonly transport: Transport,
-  ) {}
-
-  get failedRecently(): boolean {
-    return performance.now() - this.#failedAt < AVOID_MS;
-  }
-
-  markFailed(): void {
-    this.#failedAt = performance.now();
-    this.#checkedAt = undefined;
-  }
-
-  /** Learns the format and region, unless they were learned in the last maxAge milliseconds. */
-  async check(maxAge: number, deadline: Deadline): Promise<void> {
-    if (this.#checkedAt !== undefined && performance.now() - this.#checkedAt < maxAge) return;
-    this.#checking ??= this.#identify().finally(() => (this.#checking = undefined));
-    await deadline.wait(this.#checking);
-  }
-
-  async #identify(): Promise<void> {
-    const headers = await this.probe("/healthz");
-    if (!(Number(headers["x-format"]) >= MIN_FORMAT)) {
-      throw new OlderBuildError(`${this.address} does not run Pangea with format ${MIN_FORMAT} or later. Upgrade it.`);
-    }
-    this.isRouter = "x-routed-by" in headers;
-    this.region = headers["x-routed-by"] ?? headers["x-served-by"];
-    this.#checkedAt = performance.now();
-  }
-
-  async probe(path: string): Promise<Headers> {
-    try {
-      const response = await this.transport.send(this.address, { method: "GET", path, purpose: "probe" }, PROBE_MS);
-      if (response.status !== 200) throw new Error(`${this.address}${path} responds with status ${response.status}.`);
-      return response.headers;
-    } catch (cause) {
-      this.markFailed();
-      throw new UnavailableError((cause as Error).message, { cause });
-    }
-  }
-}
 
 /** Where a write has, or may have, taken effect. */
 export interface Destination {
@@ -73,33 +20,46 @@ export interface NamedWrite {
   idle: Promise<unknown>;
 }
 
+/** Passes a request's cookie to the session store, to which express-session gives only an id. It is an AsyncLocalStorage. */
+interface LoginCookies {
+  run(cookie: { value: string }, next: () => void): void;
+  getStore(): { value: string } | undefined;
+}
+
 /** What the sessions of a client share: its addresses, and what it has learned about them. */
 export class World {
   readonly transport: Transport;
-  readonly defaults: Pick<ClientOptions, "ack" | "observe"> & { timeout: number };
+  readonly defaults: Pick<ClientOptions, "ack" | "observe"> &
+    Required<Pick<ClientOptions, "timeout" | "onBehind" | "behindTimeout" | "reconnectTimeout">>;
+  loginCookies?: LoginCookies;
   readonly #endpoints: Endpoint[];
   readonly #homes = new Map<string, string>();
   readonly #namedWrites = new Map<string, NamedWrite>();
 
   constructor(options: ClientOptions) {
-    const { addresses, ack, observe, timeout = 10_000 } = options;
+    const { addresses, ack, observe, timeout = 10_000, behindTimeout = 1000, reconnectTimeout = 750 } = options;
     if (typeof addresses !== "object" || !addresses.length || !addresses.every(isBaseURL)) {
       throw new TypeError('addresses must be an array of base URLs, such as ["http://127.0.0.1:8081"].');
     }
-    this.defaults = { ack, observe, timeout };
+    for (const [name, value] of Object.entries({ behindTimeout, reconnectTimeout })) {
+      if (typeof value !== "number" || !(value >= 0)) throw new TypeError(`${name} must be 0 or more milliseconds.`);
+    }
+    const { onBehind } = newPolicy(options.onBehind);
+    this.defaults = { ack, observe, timeout, onBehind, behindTimeout, reconnectTimeout };
     this.transport = new Transport(options);
     this.#endpoints = addresses.map((address) => new Endpoint(new URL(address).origin, this.transport));
   }
 
-  /** Returns the endpoints in the order in which to try them. */
+  /** Returns the endpoints in the order in which to try them, and starts the probes that are due. */
   endpoints(): Endpoint[] {
-    return [...this.#endpoints].sort((a, b) => Number(a.failedRecently) - Number(b.failedRecently));
+    for (const endpoint of this.#endpoints) if (endpoint.failing) endpoint.probe();
+    return [...this.#endpoints].sort((a, b) => Number(a.failing) - Number(b.failing));
   }
 
   /** Reports whether an address is in the region. It asks those whose region is not known yet. */
   async reaches(region: string, signal?: AbortSignal): Promise<boolean> {
     for (const endpoint of this.endpoints()) {
-      if (!endpoint.region) await endpoint.check(Infinity, new Deadline(PROBE_MS, signal)).catch(() => {});
+      if (!endpoint.region) await endpoint.check(Infinity, new Deadline(CHECK_MS, signal)).catch(() => {});
       if (endpoint.region === region) return true;
     }
     return false;
@@ -114,6 +74,26 @@ export class World {
   homeOf(keys: readonly string[] = []): string | undefined {
     const homes = keys.map((key) => longestPrefix(this.#homes, key));
     return homes.find((home) => home && this.#endpoints.some(({ region }) => region === home));
+  }
+
+  /** Reports an attempt to the application's observer. */
+  observe(
+    { method, path }: HttpRequest,
+    response: HttpResponse | undefined,
+    rest: Omit<Attempt, "method" | "route">,
+  ): void {
+    const route = path.split(/[/?]/)[1] ?? "";
+    try {
+      this.defaults.observe?.({
+        ...rest,
+        method,
+        route,
+        region: response?.headers["x-served-by"],
+        status: response?.status,
+      });
+    } catch {
+      // A faulty observer must not turn a committed write into a failure.
+    }
   }
 
   namedWrite(name: string): NamedWrite {

@@ -127,6 +127,18 @@ describe("a session", () => {
     for (const cookie of ["%", "us=1,eu", "us=-1", `us=${2n ** 63n}`]) assert.equal(client.session(cookie).seen, "");
   });
 
+  test("follows its policy if it is behind", async () => {
+    const ahead = "us=999999";
+    const lenient = new Client({ addresses: [sandbox.regions.us], timeout: 60_000, onBehind: "stale" });
+    const [stale, reset] = [lenient.session(ahead), lenient.session(ahead, { onBehind: "reset" })];
+    const refused = assert.rejects(stale.add("behind"), { code: "not-caught-up" });
+    await Promise.all([refused, reset.add("behind"), reset.add("behind")]);
+    assert.equal(await stale.counter("behind"), 2n);
+    assert.deepEqual([stale.stale, stale.wasReset, stale.seen], [true, false, ahead]);
+    assert.deepEqual([reset.stale, reset.wasReset], [false, true]);
+    assert.throws(() => client.session("", { onBehind: "ignore" as "fail" }), /onBehind must be/);
+  });
+
   test("refuses arguments that would be changed on the way", async () => {
     await assert.rejects(s.add("k", 2 ** 53), /pass a bigint/);
     await assert.rejects(s.add(".."), /A key must/);

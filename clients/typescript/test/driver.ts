@@ -1,7 +1,17 @@
 // The driver for the scenarios. clients/conformance/README.md describes its protocol.
 import { createInterface } from "node:readline";
 import { Batch, Client, ProblemError, UnknownOutcomeError } from "@pangea-db/client";
-import type { Ack, Change, DeletableClass, RecordClass, Ref, Result, Session, Stock } from "@pangea-db/client";
+import type {
+  Ack,
+  Change,
+  DeletableClass,
+  OnBehind,
+  RecordClass,
+  Ref,
+  Result,
+  Session,
+  Stock,
+} from "@pangea-db/client";
 import { collect } from "./collect.js";
 
 type Strings =
@@ -31,6 +41,9 @@ interface Call extends Record<Strings, string>, Record<"timeout_ms" | "ttl_ms" |
   records: Ref[];
   writes: Call[];
   ack?: Ack;
+  on_behind?: OnBehind;
+  behind_timeout_ms?: number;
+  reconnect_timeout_ms?: number;
   if_absent?: boolean;
   if_exists?: boolean;
 }
@@ -42,6 +55,7 @@ let feed: { session: Session; changes: AsyncGenerator<Change, void> } | undefine
 function optionsOf(c: Call) {
   return {
     idempotencyKey: c.idempotency_key,
+    timeout: c.timeout_ms,
     ack: c.ack,
     ttl: c.ttl_ms,
     ...(c.if_match && { ifMatch: c.if_match }),
@@ -71,10 +85,10 @@ function write(to: Session | Batch, c: Call): unknown {
 
 const valueOf = (kind: RecordClass, value: unknown) => (kind === "stock" ? (value as Stock).left : (value ?? null));
 
-async function get(s: Session, { class: kind, key }: Call) {
-  if (kind === "profile" || kind === "prefs") return (await s.get(kind, key)) ?? { value: null };
-  if (kind === "text") return s.text(key).then(({ text, version }) => ({ value: text, version }));
-  return { value: valueOf(kind, await s[kind](key)) };
+async function get(s: Session, { class: kind, key, timeout_ms: timeout }: Call) {
+  if (kind === "profile" || kind === "prefs") return (await s.get(kind, key, { timeout })) ?? { value: null };
+  if (kind === "text") return s.text(key, { timeout }).then(({ text, version }) => ({ value: text, version }));
+  return { value: valueOf(kind, await s[kind](key, { timeout })) };
 }
 
 async function commit(s: Session, method: "batch" | "atomic", c: Call) {
@@ -90,13 +104,22 @@ async function next() {
   return (await feed?.changes.next())?.value;
 }
 
-function run(c: Call): unknown {
+function run(call: Call): unknown {
+  const c = { ...call, timeout: call.timeout_ms };
   if (c.call === "connect") {
     client?.close();
-    client = new Client({ addresses: c.addresses, timeout: c.timeout_ms, token: c.token, caFile: c.ca_file });
+    client = new Client({
+      addresses: c.addresses,
+      timeout: c.timeout_ms,
+      token: c.token,
+      caFile: c.ca_file,
+      onBehind: c.on_behind,
+      behindTimeout: c.behind_timeout_ms,
+      reconnectTimeout: c.reconnect_timeout_ms,
+    });
     return null;
   }
-  const s = (session = client.session(c.session));
+  const s = (session = client.session(c.session, { onBehind: c.on_behind }));
   const query = { ...c, class: undefined };
   const left = async () => ((await write(s, c)) as Stock).left;
   const calls: Record<string, () => unknown> = {
@@ -106,7 +129,7 @@ function run(c: Call): unknown {
     add_stock: left,
     take_stock: left,
     update: () => s.update<unknown[]>(c.key, (list) => [...(list ?? []), c.append], optionsOf(c)),
-    read: async () => (await s.read(c.records)).map((item, i) => valueOf(c.records[i]!.class, item?.value)),
+    read: async () => (await s.read(c.records, c)).map((item, i) => valueOf(c.records[i]!.class, item?.value)),
     list: async () =>
       (await collect(s.list(c.class, c))).map(({ key, value }) => ({ key, value: valueOf(c.class, value) })),
     query: async () => (await collect(s.query(c.index, query))).map(({ key }) => key),
@@ -143,7 +166,12 @@ async function respond(line: string) {
 }
 
 for await (const line of createInterface(process.stdin)) {
-  const reply = { ...(await respond(line)), session: session?.seen };
+  const reply = {
+    ...(await respond(line)),
+    session: session?.seen,
+    stale: session?.stale,
+    was_reset: session?.wasReset,
+  };
   console.log(JSON.stringify(reply, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value)));
 }
 await feed?.changes.return();

@@ -11,12 +11,6 @@ import session from "express-session";
 import { collect } from "./collect.js";
 import { serve } from "./serve.js";
 
-declare module "express-session" {
-  interface SessionData {
-    user: string;
-  }
-}
-
 const regions = ["us", "eu", "ap"] as const;
 const sandbox = await startSandbox({ regions });
 const clients = regions.map((region) => new Client({ addresses: [sandbox.addresses[region]], timeout: 60_000 }));
@@ -109,7 +103,7 @@ describe("Express", () => {
     await converge();
     assert.deepEqual([(await ap.get("/limited")).status, (await ap.get("/limited")).status], [200, 429]);
     await ap.limits.decrement("127.0.0.1");
-    assert.equal((await ap.limits.get("127.0.0.1")).totalHits, 2);
+    assert.equal((await ap.limits.get("127.0.0.1"))?.totalHits, 2);
     await ap.limits.resetKey("127.0.0.1");
     await ap.limits.decrement("127.0.0.1");
     for (const status of [200, 200, 429]) assert.equal((await ap.get("/limited")).status, status);

@@ -33,6 +33,8 @@ test("the packed package runs the README's examples in an empty folder, with typ
   await writeFile(`${cwd}/hello.ts`, program + typed);
   run(resolve("node_modules/.bin/tsc"), "--strict", "--module", "nodenext", "hello.ts");
   assert.equal(run("node", "hello.js"), "{ city: 'London' } 1n");
+  await writeFile(`${cwd}/common.cjs`, 'console.log(String(require("@pangea-db/client/express")));');
+  assert.equal(run("node", "common.cjs"), "[object Object]"); // The namespace of an ES module has no string.
   await writeFile(`${cwd}/example.js`, example!);
   assert.match(run("node", "example.js"), /pass 1/);
 });

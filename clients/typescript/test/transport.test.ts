@@ -1,7 +1,7 @@
 // These tests look at connections and headers, which a region does not show.
 import assert from "node:assert/strict";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import type { RequestListener } from "node:http";
+import { Agent, type RequestListener } from "node:http";
 import { tmpdir } from "node:os";
 import { test, type TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,8 +19,8 @@ async function stub(t: TestContext, listener: RequestListener, format = 8) {
 test("a burst of calls shares 256 connections", async (t) => {
   const sockets = new Set();
   const client = new Client(
-    await stub(t, ({ socket }, response) => {
-      sockets.add(socket);
+    await stub(t, ({ url, socket }, response) => {
+      if (url !== "/readyz") sockets.add(socket);
       response.end('{"value":1}');
     }),
   );
@@ -31,8 +31,8 @@ test("a burst of calls shares 256 connections", async (t) => {
 test("idempotency keys are unique and begin with the time", async (t) => {
   const keys = new Set<string>();
   const client = new Client(
-    await stub(t, ({ headers }, response) => {
-      keys.add(String(headers["idempotency-key"]));
+    await stub(t, ({ url, headers }, response) => {
+      if (url !== "/readyz") keys.add(String(headers["idempotency-key"]));
       response.end('{"value":1}');
     }),
   );
@@ -72,4 +72,28 @@ test("a token file may have comments and be replaced", { timeout: 60_000 }, asyn
   await writeFile(tokenFile, "second");
   while ((await session.profile("k")) !== "Bearer second") await sleep(100, undefined, { signal: t.signal });
   assert.throws(() => new Client({ ...options, caFile: tokenFile }), /certificate in PEM/);
+});
+
+test("a failing address stays last until a probe succeeds", { timeout: 60_000 }, async (t) => {
+  const near = { ready: false, probes: 0, calls: 0 };
+  const first = await stub(t, ({ url, socket }, response) => {
+    near[url === "/readyz" ? "probes" : "calls"]++;
+    if (near.ready) response.end('{"value":"near"}');
+    else socket.destroy();
+  });
+  const second = await stub(t, (_, response) => response.end('{"value":"far"}'));
+  const session = new Client({ addresses: [...first.addresses, ...second.addresses] }).session();
+  while ((await session.profile("k")) === "far") {
+    assert.equal(near.calls, 1);
+    near.ready = near.probes >= 2;
+    await sleep(50, undefined, { signal: t.signal });
+  }
+});
+
+test("the application's agent makes the connections", async (t) => {
+  const server = await stub(t, ({ socket }, response) => response.end(`{"value":${socket.remotePort}}`));
+  const agent = new Agent({ keepAlive: true });
+  const port = await new Client({ ...server, agent: () => agent }).session().profile("k");
+  const sockets = [agent.sockets, agent.freeSockets].flatMap((pools) => Object.values(pools).flat());
+  assert.ok(sockets.some((socket) => socket?.localPort === port));
 });
