@@ -33,7 +33,7 @@ export function accounts(client: Client, limitAttempts: RequestHandler) {
       .claim(`email/${email}`, `user/${id}`)
       .putProfile(`password/${id}`, await hashPassword(password))
       .putProfile(`profile/${id}`, profile);
-    await req.db.atomic(batch).catch((error: unknown) => {
+    await req.pangea.atomic(batch).catch((error: unknown) => {
       if (!isProblem(error, "taken")) throw error;
       throw createError(409, `This ${error.line === 1 ? "handle" : "e-mail address"} is taken.`);
     });
@@ -54,8 +54,8 @@ export function accounts(client: Client, limitAttempts: RequestHandler) {
   // The password goes last, so that a deletion that fails half-way can be repeated.
   router.delete("/account", limitAttempts, async (req, res) => {
     const id = await authenticate(req);
-    await req.db.delete("profile", `profile/${id}`);
-    await unfollowAll(req.db, id);
+    await req.pangea.delete("profile", `profile/${id}`);
+    await unfollowAll(req.pangea, id);
     const subject = {
       keys: [`profile/${id}`, `password/${id}`, `followers/${id}`],
       prefixes: [`user/${id}/`, `posts/${id}/`, `likes/${id}/`], // The first releases all claims.
@@ -71,9 +71,9 @@ export function accounts(client: Client, limitAttempts: RequestHandler) {
 /** Returns the id of the user whose e-mail address and password are in the body. */
 async function authenticate(req: Request) {
   const { email, password } = Credentials.parse(req.body);
-  const claimant = await req.db.handle(`email/${email}`, { nearby: true });
+  const claimant = await req.pangea.handle(`email/${email}`, { nearby: true });
   const id = claimant?.split("/")[1];
-  const stored = id && (await req.db.profile<PasswordHash>(`password/${id}`));
+  const stored = id && (await req.pangea.profile<PasswordHash>(`password/${id}`));
   if (stored && (await matchesHash(password, stored))) return id;
   throw createError(401, "The e-mail address or the password is wrong.");
 }

@@ -9,26 +9,26 @@ export const followers = Router();
 
 followers.put("/me/following/:handle", async (req, res) => {
   const me = await currentUser(req);
-  const { id } = await findUser(req.db, req.params.handle);
+  const { id } = await findUser(req.pangea, req.params.handle);
   if (id === me.id) throw createError(400, "You cannot follow yourself.");
-  await req.db.addTag(`followers/${id}`, me.id);
+  await req.pangea.addTag(`followers/${id}`, me.id);
   res.sendStatus(204);
 });
 
 followers.delete("/me/following/:handle", async (req, res) => {
   const me = await currentUser(req);
-  const { id } = await findUser(req.db, req.params.handle);
-  await req.db.removeTag(`followers/${id}`, me.id);
+  const { id } = await findUser(req.pangea, req.params.handle);
+  await req.pangea.removeTag(`followers/${id}`, me.id);
   res.sendStatus(204);
 });
 
 followers.get("/users/:handle/followers", async (req, res) => {
-  const { id } = await findUser(req.db, req.params.handle);
-  const { tags, size, next } = await req.db.queryTags(`followers/${id}`, Page.parse(req.query));
-  const found = await req.db.read(tags.map((tag) => ({ class: "profile", key: `profile/${tag}` })));
+  const { id } = await findUser(req.pangea, req.params.handle);
+  const { tags, size, next } = await req.pangea.queryTags(`followers/${id}`, Page.parse(req.query));
+  const found = await req.pangea.read(tags.map((tag) => ({ class: "profile", key: `profile/${tag}` })));
   // A region that was cut off may have accepted a follow after its user was deleted elsewhere.
   const deleted = tags.filter((_, i) => !found[i]);
-  for (const tag of deleted) await unfollowAll(req.db, tag);
+  for (const tag of deleted) await unfollowAll(req.pangea, tag);
   const users = found.filter((item) => item !== undefined).map((item) => item.value);
   res.json({ count: size - deleted.length, users, next });
 });

@@ -1,14 +1,14 @@
 import type { AddressInfo } from "node:net";
 import { Client } from "@pangea-db/client";
+import { pangea } from "@pangea-db/client/express";
 import { PangeaRateLimitStore } from "@pangea-db/client/express-rate-limit";
 import { PangeaSessionStore } from "@pangea-db/client/express-session";
-import cookieParser from "cookie-parser";
 import express from "express";
 import { rateLimit } from "express-rate-limit";
 import session from "express-session";
 import { accounts } from "./accounts.js";
 import { followers } from "./followers.js";
-import { readYourWrites, sendError } from "./http.js";
+import { sendError } from "./http.js";
 import { posts } from "./posts.js";
 import { profiles } from "./profiles.js";
 
@@ -31,7 +31,7 @@ const limitAttempts = rateLimit({
 
 const app = express();
 app.set("trust proxy", "loopback");
-app.use(express.json(), cookieParser(SECRET), readYourWrites(client), sessions);
+app.use(express.json(), pangea(client), sessions);
 app.use(accounts(client, limitAttempts), profiles, followers, posts);
 app.use(sendError);
 

@@ -15,7 +15,7 @@ const Edit = z.object({ bio: Text.max(500), country: Country }).partial();
 /** Returns the user who is logged in. Deleting a profile thus ends all its sessions. */
 export async function currentUser(req: Request) {
   const id = req.session.userId;
-  const record = id && (await req.db.get<Profile>("profile", `profile/${id}`));
+  const record = id && (await req.pangea.get<Profile>("profile", `profile/${id}`));
   if (!record) throw createError(401, "Log in first.");
   return { id, profile: record.value, etag: record.etag };
 }
@@ -41,18 +41,18 @@ profiles.patch("/me", async (req, res) => {
   const ifMatch = req.get("If-Match")?.replace(/^W\/|"/g, "");
   if (!ifMatch) throw createError(428, "Send the ETag of GET /me as If-Match.");
   const profile = { ...me.profile, ...Edit.parse(req.body) };
-  const { etag } = await req.db.putProfile(`profile/${me.id}`, profile, { ifMatch });
+  const { etag } = await req.pangea.putProfile(`profile/${me.id}`, profile, { ifMatch });
   res.set("ETag", `"${etag}"`).json(profile);
 });
 
 profiles.get("/users/:handle", async (req, res) => {
-  res.json((await findUser(req.db, req.params.handle)).profile);
+  res.json((await findUser(req.pangea, req.params.handle)).profile);
 });
 
 profiles.get("/countries/:code/users", async (req, res) => {
   const equal = [Country.parse(req.params.code)];
   const query = { ...Page.parse(req.query), equal, descending: true };
-  const { items, next } = await req.db.queryPage<Profile>("by_country", query);
+  const { items, next } = await req.pangea.queryPage<Profile>("by_country", query);
   res.json({ users: items.map((item) => item.value), next });
 });
 
@@ -60,10 +60,10 @@ profiles.get("/countries/:code/users", async (req, res) => {
 profiles.get("/users/:handle/events", async (req, res) => {
   const closed = new AbortController();
   res.on("close", () => closed.abort());
-  const { id } = await findUser(req.db, req.params.handle);
+  const { id } = await findUser(req.pangea, req.params.handle);
   const prefixes = [`profile/${id}`, `followers/${id}`, `posts/${id}/`, `likes/${id}/`];
   res.type("text/event-stream");
-  for await (const change of req.db.watch({ prefixes, signal: closed.signal })) {
+  for await (const change of req.pangea.watch({ prefixes, signal: closed.signal })) {
     const kind = change.start ? "all" : change.key.split("/")[0];
     if (!res.write(`data: ${kind}\n\n`)) break; // A slow browser connects again.
   }

@@ -11,9 +11,9 @@ export async function startWorld() {
   const stopChildren = () => children.forEach((child) => child.kill());
   process.on("exit", stopChildren);
 
-  async function serve(region: keyof typeof sandbox.addresses, attempts = 10_000) {
+  async function serve(region: keyof typeof sandbox.regions, attempts = 10_000) {
     const env = {
-      PANGEA_ADDRESSES: sandbox.addresses[region],
+      PANGEA_ADDRESSES: sandbox.regions[region],
       PORT: "0",
       SECRET: "a secret for tests",
       ATTEMPTS_PER_MINUTE: String(attempts),
