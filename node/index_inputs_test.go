@@ -47,7 +47,8 @@ func (g *indexInputs) value(usual []string) string {
 
 func (g *indexInputs) object() string {
 	members := []string{
-		g.oneOf(`"s":`, `"\u0073" : `) + g.value(g.texts), `"n": ` + g.value(g.numbers), `"t":` + g.value(g.tags[:3]), `"S":{"s":"nested"}`,
+		g.oneOf(`"s":`, `"\u0073" : `) + g.value(g.texts), `"n": ` + g.value(g.numbers), `"t":` + g.value(g.tags[:3]),
+		`"S":{"s":` + g.value(g.tags) + `,"b": ` + g.value([]string{"true", "false"}) + `}`,
 	}
 	g.Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
 	return "{" + strings.Join(members[:min(4, 1+g.IntN(8))], " ,") + "}"
@@ -105,7 +106,7 @@ func (g *indexInputs) query(x oracleIndex, entries []oracleEntry) (q oracleQuery
 			return &entries[entry].values[field]
 		}
 		for {
-			if v, ok := parseOracleValue(x.fields[field], g.oneOf(g.oneOf(g.texts...), g.oneOf(g.numbers...))); ok && len(v.text) <= maxBytes {
+			if v, ok := parseOracleValue(x.fields[field], g.oneOf(g.oneOf(g.texts...), g.oneOf(g.numbers...), "true", "false")); ok && len(v.text) <= maxBytes {
 				return &v
 			}
 		}

@@ -13,8 +13,9 @@ import (
 // The oracle computes the results of queries from lists of records. It shares no code with package index.
 
 type oracleIndex struct {
-	name, class, prefix string
-	fields              []string // as in "by"; a counter has "value:number", and a set has "tag"
+	name, class string
+	keys        string   // a prefix, or PREFIX*SUFFIX
+	fields      []string // as in "by"; a counter has "value:number", and a set has "tag"
 }
 
 func (x oracleIndex) yamlLine() string {
@@ -22,10 +23,11 @@ func (x oracleIndex) yamlLine() string {
 	if x.class == "profile" || x.class == "prefs" {
 		by = `, by: ["` + strings.Join(x.fields, `", "`) + `"]`
 	}
-	return fmt.Sprintf("%s: {class: %s, prefix: %q%s}", x.name, x.class, x.prefix, by)
+	prefix, suffix, _ := strings.Cut(x.keys, "*")
+	return fmt.Sprintf("%s: {class: %s, prefix: %q, suffix: %q, pointers: %t%s}", x.name, x.class, prefix, suffix, x.fields[0][0] == '/', by)
 }
 
-// oracleValue is a text, or a number with its spelling.
+// oracleValue is a text, or a boolean or number with its spelling.
 type oracleValue struct {
 	text   string
 	number *big.Rat
@@ -36,6 +38,9 @@ func parseOracleValue(field, value string) (v oracleValue, ok bool) {
 	if strings.HasSuffix(field, ":number") {
 		number, ok := new(big.Rat).SetString(value)
 		return oracleValue{value, number}, ok
+	}
+	if strings.HasSuffix(field, ":bool") {
+		return oracleValue{text: value}, value == "true" || value == "false"
 	}
 	ok = strings.HasPrefix(value, `"`) && json.Unmarshal([]byte(value), &v.text) == nil
 	return v, ok
@@ -66,7 +71,11 @@ type oracleEntry struct {
 
 // entries returns the sorted content that the index should have.
 func (x oracleIndex) entries(records []pageItem) (all []oracleEntry) {
+	_, suffix, _ := strings.Cut(x.keys, "*")
 	for _, r := range records {
+		if !strings.HasSuffix(r.Key, suffix) {
+			continue
+		}
 		for _, tag := range r.Tags {
 			all = append(all, oracleEntry{[]oracleValue{{text: tag}}, pageItem{Key: r.Key, Tag: tag}})
 		}
@@ -77,7 +86,7 @@ func (x oracleIndex) entries(records []pageItem) (all []oracleEntry) {
 		}
 		e := oracleEntry{item: r}
 		for _, field := range x.fields {
-			if v, ok := parseOracleValue(field, string(members[strings.TrimSuffix(field, ":number")])); ok {
+			if v, ok := parseOracleValue(field, nestedMember(members, field)); ok {
 				e.values = append(e.values, v)
 			}
 		}
@@ -89,6 +98,18 @@ func (x oracleIndex) entries(records []pageItem) (all []oracleEntry) {
 		return cmp.Or(slices.CompareFunc(a.values, b.values, oracleValue.compare), strings.Compare(a.item.Key, b.item.Key))
 	})
 	return all
+}
+
+// nestedMember returns the value of a field, which may be a pointer through objects.
+func nestedMember(members map[string]json.RawMessage, field string) string {
+	path, _, _ := strings.Cut(strings.TrimPrefix(field, "/"), ":")
+	name, rest, isNested := strings.Cut(path, "/")
+	if !isNested {
+		return string(members[name])
+	}
+	var inner map[string]json.RawMessage
+	_ = json.Unmarshal(members[name], &inner) // Only an object has members.
+	return nestedMember(inner, rest)
 }
 
 type oracleQuery struct {

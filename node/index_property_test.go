@@ -39,6 +39,9 @@ func TestIndex_EqualsAScan(t *testing.T) {
 		{"counters", "counter", "a/", []string{"value:number"}},
 		{"sets", "tags", "a/", []string{"tag"}},
 		{"four_members", "profile", "", []string{"s", "t", "u", "v"}},
+		{"nested_members", "profile", "", []string{"/S/b:bool", "/n:number"}},
+		{"nested_fields", "prefs", "a*1", []string{"/S/b:bool", "/S/s"}},
+		{"some_counters", "counter", "a/*é", []string{"value:number"}},
 	}
 	w.reloadUnderWrites()
 	w.OK(t, "us", "POST", "/batch", w.writes.extremeLines()+largeRecordLines())
@@ -60,9 +63,9 @@ func TestIndex_EqualsAScan(t *testing.T) {
 	w.Start(t, "eu")
 	w.OK(t, "us", "POST", "/batch", numbered(1000, `{"op":"tags.add","key":"b","tag":"b%d"}`))
 	w.OK(t, "us", "GET", "/tags/b?limit=0", "") // The region now maintains the size of this set, also in the steps of a build.
-	w.indexes[0].fields, w.indexes[2].prefix, w.indexes[3].prefix = []string{"n:number"}, "", ""
+	w.indexes[0].fields, w.indexes[2].keys, w.indexes[3].keys = []string{"n:number"}, "", ""
 	w.indexes[4] = oracleIndex{"four_fields", "prefs", "", []string{"s", "t", "u", "v"}}
-	w.indexes = append(w.indexes, oracleIndex{"texts", "prefs", "", []string{"s"}})
+	w.indexes = append(w.indexes, oracleIndex{"texts", "prefs", "", []string{"s"}}, oracleIndex{"some_sets", "tags", "*2", []string{"tag"}})
 	w.reloadUnderWrites()
 	w.checkConverged("changes of indexes")
 	w.OK(t, "us", "DELETE", "/tags/b", "")
@@ -142,7 +145,8 @@ func (w *indexedWorld) checkConverged(after string) {
 func (w *indexedWorld) check(name, after string) {
 	waitIndexes(w.t, w.World, name, len(w.indexes))
 	for _, x := range w.indexes {
-		list := "/" + x.class + "?prefix=" + x.prefix
+		prefix, _, _ := strings.Cut(x.keys, "*")
+		list := "/" + x.class + "?prefix=" + prefix
 		regiontest.Eventually(w.t, regiontest.Timeout, func() string {
 			records, vector := w.readPages(name, list, 1000)
 			problem := w.compareQueries(name, x, x.entries(records))

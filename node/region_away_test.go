@@ -14,7 +14,7 @@ import (
 )
 
 // currentForRelease040 counts 1 if release 0.4.0 would use the indexes without building them again.
-const currentForRelease040 = "select count(*) from index_catalog, log_head where writer = any(sessions)"
+const currentForRelease040 = `select count(*) from index_catalog, log_head where writer = any(sessions) and not indexes::jsonb @> '[{"stale":true}]'`
 
 func indexedClasses() []string { return []string{"profile", "prefs", "counter", "tags"} }
 

@@ -46,6 +46,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		}
 	}
 	s.Indexes = n.store.Indexes().Status(n.indexDefinitions())
+	s.Warnings = append(s.Warnings, n.gc.EmptyIndexWarnings()...)
 	s.Bootstrap = n.bootstrapper.Status()
 	space := n.monitor.latestSpaceUsage.Load()
 	s.StorageUsage = append(s.StorageUsage, space.stores...)

@@ -143,11 +143,14 @@ type IndexStatus struct {
 	Name      string   `json:"name"`
 	Class     string   `json:"class"`
 	Prefix    string   `json:"prefix"`
+	Suffix    string   `json:"suffix,omitzero"`
 	By        []string `json:"by"`
+	Pointers  bool     `json:"pointers,omitzero"` // whether By lists JSON Pointers
 	State     string   `json:"state"`
 	Percent   int      `json:"percent"`             // the progress of the build
 	Rows      int      `json:"rows,omitzero"`       // the rows that a running build has scanned
 	TotalRows int      `json:"total_rows,omitzero"` // the rows that it has to scan, once they are counted
+	Skipped   int      `json:"skipped,omitzero"`    // the records that the build left out for a missing field or another type
 }
 
 // These are the values of IndexStatus.State.

@@ -96,9 +96,15 @@ func printStatusTable(out io.Writer, processes []Process) {
 	printRemedies(out, processes)
 }
 
+// printWarnings prints each warning once, even if several processes report it.
 func printWarnings(out io.Writer, processes []Process) {
+	printed := map[region.Problem]bool{}
 	for _, p := range processes {
 		for _, w := range p.Warnings {
+			if printed[w] {
+				continue
+			}
+			printed[w] = true
 			fmt.Fprintf(out, "Warning: %s. %s\n", replaceControlChars(w.Detail), replaceControlChars(w.Remedy))
 		}
 	}
@@ -123,6 +129,12 @@ func printIndexes(out io.Writer, processes []Process) {
 		for _, ix := range p.Indexes {
 			if ix.State == region.IndexBuilding {
 				ix.State += fmt.Sprintf(", %d%%", ix.Percent)
+			}
+			if ix.Skipped > 0 {
+				ix.State += fmt.Sprintf(", %d skipped", ix.Skipped)
+			}
+			if ix.Suffix != "" {
+				ix.Prefix += "*" + ix.Suffix
 			}
 			t.AppendRow(table.Row{ix.Name, strings.TrimPrefix(p.Name, "region-"), ix.Class, ix.Prefix, strings.Join(ix.By, ", "), ix.State})
 		}

@@ -33,3 +33,17 @@ func TestShow_PrintsWarningsAndIgnoredProblemsWithoutFailing(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusTable_ShowsWhatIndexesLeaveOut(t *testing.T) {
+	p := Process{
+		Indexes:  []region.IndexStatus{{Prefix: "person/", Suffix: "/account", State: region.IndexReady, Skipped: 50}},
+		Warnings: problemList{{Detail: "the index is empty"}},
+	}
+	var out strings.Builder
+	printStatusTable(&out, []Process{p, p})
+	for text, want := range map[string]int{"person/*/account": 2, "ready, 50 skipped": 2, "the index is empty": 1} {
+		if strings.Count(out.String(), text) != want {
+			t.Errorf("want %q %d times in\n%s", text, want, &out)
+		}
+	}
+}

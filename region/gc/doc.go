@@ -8,7 +8,7 @@
 //	logs, idempotency_keys, conflicts         data past its retention period                logs.go, retention.go
 //	obsolete_indexes                          secondary indexes that are stale or removed   indexes.go
 //
-// The jobs index_builds, expired_entries and packing delete nothing, but run in the same way.
+// The jobs index_builds, expired_entries, empty_indexes and packing delete nothing, but run in the same way.
 // Package eraser adds two jobs.
 // One scheduler runs them all (scheduler.go).
 //

@@ -69,7 +69,10 @@ type Collector struct {
 	expiredRecordJobs  []*expiryJob
 	heavilyEditedTexts heavilyEditedTexts
 	lateExpiries       lateExpiries
-	hasSoftDeletedRows atomic.Bool // true if commits have soft-deleted rows since the last purge began
+	hasSoftDeletedRows atomic.Bool  // true if commits have soft-deleted rows since the last purge began
+	commits            atomic.Int64 // the number of calls of NotifyCommit
+
+	emptyIndexWarnings atomic.Pointer[[]region.Problem]
 
 	tombstoneWatermark, softDeleteWatermark atomic.Pointer[collectionWatermark] // the log positions up to which tombstones and soft-deleted rows, respectively, have been purged
 }
@@ -108,6 +111,7 @@ func (c *Collector) Run(ctx context.Context, extraJobs ...Job) {
 // NotifyCommit notifies the jobs of the garbage that a commit has produced, so that they need not poll. If rows is nil,
 // any row may have changed.
 func (c *Collector) NotifyCommit(rows *state.Rows) {
+	c.commits.Add(1)
 	if rows == nil {
 		c.hasSoftDeletedRows.Store(true)
 		for _, e := range c.expiredRecordJobs {

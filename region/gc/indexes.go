@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -22,10 +23,12 @@ type IndexStore interface {
 	Indexes() index.Catalog
 	IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error)
 	LastIndexSourceKey(ctx context.Context, d index.Definition) (string, error)
+	SampleOfEmptyIndex(ctx context.Context, scan index.Scan) (region.Item, error)
 }
 
-// IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns, and
-// that park expired entries. They are meant for one call of Run, and query nothing while there is nothing to do.
+// IndexJobs returns the jobs that create, build and drop indexes until the database has those that wanted returns,
+// that park expired entries, and that find empty indexes. They are meant for one call of Run, and query nothing in an
+// idle region.
 func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) []Job {
 	newJob := func() *indexJob {
 		return &indexJob{txRunner: c.newTxRunner(), db: db, wanted: wanted, lastKeys: map[int64]string{}}
@@ -35,6 +38,7 @@ func (c *Collector) IndexJobs(db IndexStore, wanted func() []index.Definition) [
 		{Name: "index_builds", Interval: time.Second, Step: newJob().build},
 		{Name: "obsolete_indexes", Interval: time.Second, Step: newJob().drop},
 		{Name: "expired_entries", Interval: time.Second, Step: parking.step},
+		{Name: "empty_indexes", Interval: 2 * time.Second, Step: (&emptyIndexJob{indexJob: newJob(), checkedCommits: -1}).step},
 	}
 }
 
@@ -109,16 +113,18 @@ func (j *indexJob) addEntries(ctx context.Context, ix index.Stored) error {
 	if err != nil {
 		return err
 	}
-	n := 0
+	n, covered := 0, make([]index.SourceRow, 0, len(page))
 	for bytes := 0; n < len(page) && bytes < maxBytesPerBuildStep; n++ {
-		bytes += page[n].Bytes
+		if ix.Covers(page[n].Key) {
+			covered, bytes = append(covered, page[n]), bytes+page[n].Bytes
+		}
 	}
 	if n == len(page) && n < j.rowLimit {
-		ix.Build = index.Build{Done: true}
+		ix.Build = index.Build{Done: true, Skipped: ix.Build.Skipped}
 	} else {
 		ix.Build.Last, ix.Build.Rows = page[n-1], ix.Build.Rows+n
 	}
-	if err = j.commit(ctx, index.Change{Stored: ix}, page[:n]); err == nil && ix.Build.Done {
+	if err = j.commit(ctx, index.Change{Stored: ix}, covered); err == nil && ix.Build.Done {
 		j.Logger.Info("an index is ready", "index", ix.Name)
 	}
 	return err
@@ -143,5 +149,10 @@ func (j *indexJob) commit(ctx context.Context, change index.Change, sources []in
 	for _, row := range sources {
 		rows.AddIndexBuildRead(change.Class, row)
 	}
-	return j.transact(ctx, rows, func(*state.Tx) (crdt.Stamp, int) { return 0, len(sources) + 1 })
+	return j.transact(ctx, rows, func(*state.Tx) (crdt.Stamp, int) {
+		if !change.Park {
+			change.Build.Skipped += rows.CountSkipped(change.Definition, sources)
+		}
+		return 0, len(sources) + 1
+	})
 }

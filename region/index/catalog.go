@@ -1,6 +1,7 @@
 package index
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -26,19 +27,51 @@ type Stored struct {
 // MayBeParked reports whether a record with the given expiry may have parked entries.
 func (s Stored) MayBeParked(expiry region.Expiry) bool { return expiry != "" && expiry <= s.ParkedUpTo }
 
+// storedJSON is the form of an index in the database. One that release 0.4.0 would maintain wrongly has both Stale and
+// Current set. That release ignores Current and removes it when it opens the database, so the index is then replaced.
+type storedJSON struct {
+	Stored
+	Current bool `json:"current,omitempty"`
+}
+
+// MarshalJSON returns the catalog as the database stores it.
+func (c Catalog) MarshalJSON() ([]byte, error) {
+	all := make([]storedJSON, len(c))
+	for i, s := range c {
+		if all[i].Stored = s; s.ParkedUpTo != "" || !s.isValidInRelease040() {
+			all[i].Stale, all[i].Current = true, !s.Stale
+		}
+	}
+	return json.Marshal(all)
+}
+
+// UnmarshalJSON reads a catalog that any release has stored.
+func (c *Catalog) UnmarshalJSON(text []byte) error {
+	var all []storedJSON
+	err := json.Unmarshal(text, &all)
+	*c = make(Catalog, len(all))
+	for i, s := range all {
+		s.Stale = s.Stale && !s.Current
+		(*c)[i] = s.Stored
+	}
+	return err
+}
+
 // Build is the progress of the scan over the rows that an index covers.
 type Build struct {
 	Done      bool      `json:"done"`
 	Last      SourceRow `json:"last"` // the row after which the scan continues
 	Rows      int       `json:"rows"`
-	TotalRows int       `json:"total_rows"` // 0 until the rows have been counted
+	TotalRows int       `json:"total_rows"`        // 0 until the rows have been counted
+	Skipped   int       `json:"skipped,omitempty"` // the scanned records that lacked a field, or had another type in it
 }
 
 // SourceRow is a stored row of an indexed class, or a whole prefs record.
 type SourceRow struct {
-	Key    string `json:"key"`
-	Member string `json:"member"` // the tag, if the record is a set
-	Bytes  int    `json:"-"`      // the size of the value
+	Key     string `json:"key"`
+	Member  string `json:"member"` // the tag, if the record is a set
+	Bytes   int    `json:"-"`      // the size of the value
+	Deleted bool   `json:"-"`      // set for a prefs record that has only removed or soft-deleted fields
 }
 
 // Change is what one transaction does to the catalog. If ID is 0, it creates the index. Otherwise it drops the index, or
@@ -119,7 +152,10 @@ func (c Catalog) Status(wanted []Definition) (all []region.IndexStatus) {
 
 // Status returns the state of the index's build.
 func (s Stored) Status() region.IndexStatus {
-	status := region.IndexStatus{Name: s.Name, Class: s.Class.String(), Prefix: s.Prefix, By: s.FieldNames(), State: region.IndexReady, Percent: 100}
+	status := region.IndexStatus{
+		Name: s.Name, Class: s.Class.String(), Prefix: s.Prefix, Suffix: s.Suffix, By: s.FieldNames(), Pointers: s.HasPointers(),
+		State: region.IndexReady, Percent: 100, Skipped: s.Build.Skipped,
+	}
 	if b := s.Build; !b.Done {
 		status.State, status.Rows, status.TotalRows, status.Percent = region.IndexBuilding, b.Rows, b.TotalRows, 0
 		if b.TotalRows > 0 {

@@ -1,7 +1,6 @@
 package index
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"strconv"
@@ -29,42 +28,50 @@ func (e Entry) Parked() Entry {
 // ParkedPrefix returns the prefix of the sort keys of a record's parked entries.
 func ParkedPrefix(key string) string { return afterAll + key + keySeparator }
 
-// EntryOf returns the entry of a record. valueOf returns the JSON value of d.Fields[i], or "" if the record lacks it.
+// EntryOf returns the entry of a record. valueOf returns the JSON value of d.Fields[i].Name, or "" if the record lacks it.
 func (d Definition) EntryOf(key string, valueOf func(i int) string) Entry {
-	encoded := make([]byte, 0, 128)
+	encoded, ok := make([]byte, 0, 128), false
 	for i, field := range d.Fields {
-		value, ok := strings.TrimSpace(valueOf(i)), false
-		if field.Numeric {
-			encoded, ok = appendNumber(encoded, value)
-		} else if ok = strings.HasPrefix(value, `"`); ok {
-			text, _ := jsontext.AppendUnquote(nil, value) // An unpaired surrogate becomes U+FFFD.
-			encoded = appendText(encoded, string(text))
-		}
-		if !ok {
+		if encoded, ok = field.appendValue(encoded, field.valueIn(valueOf(i))); !ok {
 			return Entry{}
 		}
 	}
 	return Entry{SortKey: string(encoded) + keySeparator + key, Key: key}
 }
 
-// ProfileEntry returns the entry of a profile with the given JSON value. Of members with one name, the last counts.
-func (d Definition) ProfileEntry(key, value string) Entry {
-	if !strings.HasPrefix(strings.TrimSpace(value), "{") {
-		return Entry{}
+// appendValue appends the encoding of a JSON value. ok is false if that does not have the type of f.
+func (f Field) appendValue(b []byte, value string) (_ []byte, ok bool) {
+	switch {
+	case f.Numeric:
+		return appendNumber(b, value)
+	case f.Boolean:
+		return appendBool(b, value)
+	case !strings.HasPrefix(value, `"`):
+		return b, false
 	}
-	var values [MaxFields]string
-	in := jsontext.NewDecoder(bytes.NewBufferString(value), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
-	for _, err := in.ReadToken(); err == nil && in.PeekKind() == '"'; {
-		token, _ := in.ReadToken() // After an error, ReadValue fails too.
-		name, member := token.String(), jsontext.Value(nil)
-		member, err = in.ReadValue()
+	text, _ := jsontext.AppendUnquote(nil, value) // An unpaired surrogate becomes U+FFFD.
+	return appendText(b, string(text)), true
+}
+
+// ProfileEntry returns the entry of a profile with the given JSON value.
+func (d Definition) ProfileEntry(key, value string) Entry {
+	members := d.profileMembers(value)
+	return d.EntryOf(key, func(i int) string { return members[i] })
+}
+
+// profileMembers returns the top-level member of a profile for each field. Of members with one name, the last counts.
+func (d Definition) profileMembers(profile string) (members [MaxFields]string) {
+	if profile == "" || !d.HasPointers() && !strings.HasPrefix(strings.TrimSpace(profile), "{") {
+		return members
+	}
+	forEachChild(profile, func(name string, value jsontext.Value) {
 		for i, field := range d.Fields {
 			if field.Name == name {
-				values[i] = string(member)
+				members[i] = string(value)
 			}
 		}
-	}
-	return d.EntryOf(key, func(i int) string { return values[i] })
+	})
+	return members
 }
 
 // TagEntry returns the entry of one tag of a set.
@@ -86,6 +93,17 @@ func appendText(b []byte, text string) []byte {
 	}
 	hash := sha256.Sum256([]byte(text))
 	return append(append(b, 1), hash[:16]...)
+}
+
+// appendBool is like appendText for "false" and "true", in that order. ok is false for any other text.
+func appendBool(b []byte, text string) (_ []byte, ok bool) {
+	switch text {
+	case "false":
+		return append(b, 1), true
+	case "true":
+		return append(b, 2), true
+	}
+	return b, false
 }
 
 // maxExponent is the largest decimal exponent with which an indexed number may be written.

@@ -87,7 +87,14 @@ func (s *Scan) restrictToValues(q Query) (err error) {
 // appendParameter appends the encoding of a value in a query to prefix.
 func (f Field) appendParameter(prefix, value string) (string, error) {
 	if !utf8.ValidString(value) {
-		return "", fmt.Errorf("the value for %s is not valid UTF-8", f.Name)
+		return "", fmt.Errorf("the value for %s is not valid UTF-8", f.spelling())
+	}
+	if f.Boolean {
+		encoded, ok := appendBool([]byte(prefix), value)
+		if !ok {
+			return "", fmt.Errorf("the value for %s must be true or false, not %.40q", f.spelling(), value)
+		}
+		return string(encoded), nil
 	}
 	if !f.Numeric {
 		return string(appendText([]byte(prefix), value)), nil
@@ -95,7 +102,7 @@ func (f Field) appendParameter(prefix, value string) (string, error) {
 	number := strings.ReplaceAll(strings.TrimSpace(value), " ", "+") // A URL turns the + of 1e+9 into a space.
 	encoded, ok := appendNumber([]byte(prefix), strings.TrimPrefix(number, "+"))
 	if !ok {
-		return "", fmt.Errorf("the value for %s must be a number, not %.40q", f.Name, value)
+		return "", fmt.Errorf("the value for %s must be a number, not %.40q", f.spelling(), value)
 	}
 	return string(encoded), nil
 }

@@ -1158,7 +1158,7 @@ paths:
       summary: Find or count records by their values, in the order of a secondary index.
       parameters:
         - {name: name, in: path, required: true, description: The name of the index in topology.yaml., schema: {type: string}}
-        - {name: eq, in: query, allowEmptyValue: true, description: 'The values of the leading fields, in order.', schema: {type: array, maxItems: 4, items: {type: string}}}
+        - {name: eq, in: query, allowEmptyValue: true, description: 'The values of the leading fields, in order. A boolean is `true` or `false`.', schema: {type: array, maxItems: 4, items: {type: string}}}
         - {name: from, in: query, description: The inclusive lower bound of the next field., schema: {type: string}}
         - {name: to, in: query, description: The exclusive upper bound of the next field., schema: {type: string}}
         - {name: after, in: query, description: The `next` of the previous page., schema: {type: string}}
@@ -3740,7 +3740,10 @@ components:
         name: {type: string}
         class: {$ref: '#/components/schemas/Class'}
         prefix: {type: string}
+        suffix: {type: string}
         by: {type: array, items: {type: string}, description: The indexed fields.}
+        pointers: {type: boolean, description: Whether the fields are JSON Pointers.}
+        skipped: {type: integer, description: The records that the build left out for a missing field or another type. It is omitted if 0.}
         state: {type: string, enum: [building, ready, dropping]}
         percent: {type: integer, description: The progress of the build.}
         rows: {type: integer, description: The rows that a running build has scanned.}

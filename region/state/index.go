@@ -14,13 +14,22 @@ import (
 // The store calls it after AddRequestedMembersToReadSet.
 func (r *Rows) AddIndexReads(catalog index.Catalog) {
 	for _, ix := range catalog {
-		if ix.Class != region.Prefs || ix.Stale {
-			continue
+		if !ix.Stale {
+			r.addIndexedFields(ix.Definition)
 		}
-		for key := range r.indexedPrefsKeys(ix.Definition) {
-			for _, field := range ix.Fields {
-				addToReadSet(r.Prefs, Member{key, field.Name})
-			}
+	}
+	if r.IndexChange != nil { // CountSkipped needs the fields even if the index was dropped or became stale meanwhile.
+		r.addIndexedFields(r.IndexChange.Definition)
+	}
+}
+
+func (r *Rows) addIndexedFields(d index.Definition) {
+	if d.Class != region.Prefs {
+		return
+	}
+	for key := range r.indexedPrefsKeys(d) {
+		for _, field := range d.Fields {
+			addToReadSet(r.Prefs, Member{key, field.Name})
 		}
 	}
 }
@@ -59,6 +68,26 @@ func (r *Rows) AddIndexBuildRead(class region.Class, row index.SourceRow) {
 	case region.Prefs:
 		r.AddLifecycleRead(region.Ref{Class: class, Key: row.Key}) // AddIndexReads adds the fields.
 	}
+}
+
+// CountSkipped returns how many records lack a field of d, or have another type in it. Their rows must have been added
+// with AddIndexBuildRead, and loaded.
+func (r *Rows) CountSkipped(d index.Definition, sources []index.SourceRow) (n int) {
+	for _, row := range sources {
+		var entry index.Entry
+		switch {
+		case d.Class == region.Profile && r.Profile[row.Key].New.Value != "":
+			entry = d.ProfileEntry(row.Key, r.Profile[row.Key].New.Value)
+		case d.Class == region.Prefs && !row.Deleted:
+			_, entry = r.prefsEntries(d, row.Key)
+		default:
+			continue
+		}
+		if entry.SortKey == "" {
+			n++
+		}
+	}
+	return n
 }
 
 // KeysToUnpark returns the records whose parked entries the store must move back before it applies the changes of

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -45,13 +44,12 @@ func (s *Store) Indexes() index.Catalog { return *s.indexes.Load() }
 // loadIndexes reads the catalog, and marks the indexes as stale if an older build has written since.
 func (w *Session) loadIndexes(ctx context.Context) error {
 	catalog, current := index.Catalog{}, false
-	err := w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) or $2 = any(sessions) from index_catalog",
-		w.previousSessionID, sessionAlias(w.previousSessionID)).Scan(&catalog, &current)
+	err := w.conn.QueryRow(ctx, "select indexes, $1 = any(sessions) from index_catalog", w.previousSessionID).Scan(&catalog, &current)
 	if !current {
 		catalog = catalog.Invalidated()
 	}
 	if err == nil && len(catalog) > 0 {
-		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, sessionsToStore(catalog, w.previousSessionID, w.id))
+		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, []uuid.UUID{w.previousSessionID, w.id})
 	}
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return wrapUnavailable("read the catalog of indexes", err)
@@ -59,19 +57,6 @@ func (w *Session) loadIndexes(ctx context.Context) error {
 	w.publishIndexes(catalog)
 	return nil
 }
-
-// sessionsToStore returns the value of index_catalog.sessions. While entries may be parked, it consists of aliases.
-// Release 0.4.0, which would never move those entries back, then finds no session and builds the indexes again.
-func sessionsToStore(catalog index.Catalog, sessions ...uuid.UUID) []uuid.UUID {
-	if slices.ContainsFunc(catalog, func(ix index.Stored) bool { return ix.ParkedUpTo != "" }) {
-		for i, id := range sessions {
-			sessions[i] = sessionAlias(id)
-		}
-	}
-	return sessions
-}
-
-func sessionAlias(id uuid.UUID) uuid.UUID { return uuid.NewSHA1(id, []byte("parked")) }
 
 // publishIndexes makes a committed catalog current.
 func (w *Session) publishIndexes(catalog index.Catalog) {
@@ -130,6 +115,6 @@ func queueUnpark(b *bulk.Batch, indexID int64, keys []string) {
 
 // queueIndexCatalog queues a statement that stores catalog, and returns catalog.
 func (w *Session) queueIndexCatalog(b *bulk.Batch, catalog index.Catalog) index.Catalog {
-	b.Queue(saveIndexCatalog, catalog, sessionsToStore(catalog, w.id))
+	b.Queue(saveIndexCatalog, catalog, []uuid.UUID{w.id})
 	return catalog
 }

@@ -49,6 +49,37 @@ func (s *Store) CountIndex(ctx context.Context, scan index.Scan) (count int, p r
 	return count, p, err
 }
 
+// SampleOfEmptyIndex returns a record with the prefix of the index if scan has no entries, and otherwise the zero Item.
+// Among the first scan.Limit records, it prefers one that also has the suffix. Only that one has members, and only if it
+// is a profile or prefs.
+func (s *Store) SampleOfEmptyIndex(ctx context.Context, scan index.Scan) (sample region.Item, err error) {
+	_, err = s.readIndex(ctx, scan, false, func(tx pageTx, entriesSQL string, _ *region.Page) (err error) {
+		var hasEntries bool
+		sample = region.Item{}
+		if err = tx.QueryRow(ctx, "select exists ("+entriesSQL+")", scanArguments(scan, 1)...).Scan(&hasEntries); err == nil && !hasEntries {
+			sample, err = s.classes.layoutOf(scan.Class).sampleRecord(ctx, tx, scan)
+		}
+		return err
+	})
+	return sample, err
+}
+
+func (l *tableLayout) sampleRecord(ctx context.Context, tx pgx.Tx, scan index.Scan) (region.Item, error) {
+	keys, _, err := l.listKeys(ctx, tx, region.Range{Class: l.class, Prefix: scan.Prefix, Limit: scan.Limit - 1, Now: scan.Now, MaxSkippedRows: scan.MaxSkipped})
+	if err != nil || len(keys) == 0 {
+		return region.Item{}, err
+	}
+	key := keys[max(0, slices.IndexFunc(keys, scan.Covers))]
+	if !scan.Covers(key) || !scan.HasNamedFields() {
+		return region.Item{Ref: region.Ref{Class: l.class, Key: key}, Exists: true}, nil
+	}
+	items, _, err := l.readRecords(ctx, tx, []string{key}, 0)
+	if err != nil {
+		return region.Item{}, err
+	}
+	return items[0], nil
+}
+
 // readIndex calls fill with a query for the entries of scan, if the index is complete in the snapshot of the read.
 func (s *Store) readIndex(ctx context.Context, scan index.Scan, counts bool, fill func(tx pageTx, entriesSQL string, p *region.Page) error) (region.Page, error) {
 	var ix index.Stored

@@ -12,6 +12,7 @@ import (
 
 // selectPrefsSources lists up to $3 prefs records with the prefix $2 after the key $1, with an index lookup for each unpacked one.
 // The size estimates what the writer loads: the indexed fields $4, and the first fields, which it tries to cache.
+// The placeholder is the condition that a field is not soft-deleted.
 const selectPrefsSources = `with recursive packed as materialized (
 		select key, 64 + octet_length(fields) as bytes from prefs_packed where key > $1 and key >= $2 order by key limit $3
 	), page(found, n) as (
@@ -22,12 +23,14 @@ const selectPrefsSources = `with recursive packed as materialized (
 	) select found, '', (select sum(64 + coalesce(octet_length(value), 0)) from (
 		(select value from prefs_field where key = found order by field limit 256)
 		union all
-		select (select value from prefs_field where key = found and field = name) from unnest($4::text[]) name) loaded)
+		select (select value from prefs_field where key = found and field = name) from unnest($4::text[]) name) loaded),
+		(select true from prefs_field where key = found and value is not null and %s order by field limit 1) is null
 	from page where starts_with(found, $2)
-	union all select key, '', bytes from packed where starts_with(key, $2) order by 1 limit $3`
+	union all select key, '', bytes, false from packed where starts_with(key, $2) order by 1 limit $3`
 
-// IndexSourceRows returns up to limit stored rows that d covers, starting after the given one. They include the rows of
-// deleted records. A prefs record is listed once, and a tag or counter once for each log that has written it.
+// IndexSourceRows returns up to limit stored rows with the prefix of d, starting after the given one. They include the rows of
+// deleted records, and those without the suffix. A prefs record is listed once, and a tag or counter once for each log
+// that has written it.
 func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error) {
 	query, args := s.indexSourceQuery(d, after, limit)
 	rows, _ := s.pool.Query(ctx, query, args...)
@@ -43,7 +46,7 @@ func (s *Store) indexSourceQuery(d index.Definition, after index.SourceRow, limi
 		for _, field := range d.Fields {
 			names = append(names, field.Name)
 		}
-		return selectPrefsSources, []any{after.Key, d.Prefix, limit, names}
+		return fmt.Sprintf(selectPrefsSources, whereNotDeleted(region.Prefs, "prefs_field")), []any{after.Key, d.Prefix, limit, names}
 	case region.Tags:
 		member, order = "tag", "key, tag"
 	case region.Profile:
@@ -53,7 +56,7 @@ func (s *Store) indexSourceQuery(d index.Definition, after index.SourceRow, limi
 	if after.Key == "" {
 		comparison, after.Key = ">=", d.Prefix
 	}
-	return fmt.Sprintf(`select * from (
+	return fmt.Sprintf(`select *, false from (
 		select key, %[1]s, %[2]s from %[3]s where (key, %[1]s) %[4]s ($1, $2) order by %[5]s limit (select $3::bigint)) page where starts_with(key, $4)`,
 		member, size, s.classes.layoutOf(d.Class).table, comparison, order), []any{after.Key, after.Member, limit, d.Prefix}
 }

@@ -1,13 +1,13 @@
 package topology
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
 )
 
@@ -25,10 +25,7 @@ func (all *Indexes) UnmarshalYAML(unmarshal func(any) error) error {
 	if !ok {
 		return errorAt(node, "indexes must map names to definitions, as in by_country: {class: prefs, by: [country]}")
 	}
-	var written map[string]struct {
-		Class, Prefix string
-		By            any
-	}
+	var written map[string]writtenIndex
 	if err := unmarshal(&written); err != nil {
 		return err
 	}
@@ -37,7 +34,7 @@ func (all *Indexes) UnmarshalYAML(unmarshal func(any) error) error {
 			return errorAt(entry.Key, fmt.Sprintf("there are %d indexes, but at most %d are allowed", len(written), index.MaxIndexes))
 		}
 		name := entry.Key.GetToken().Value
-		d, err := index.Define(name, written[name].Class, written[name].Prefix, indexFields(written[name].By))
+		d, err := written[name].define(name)
 		if err != nil {
 			return errorAt(entry.Key, fmt.Sprintf("index %q: %v", name, err))
 		}
@@ -45,6 +42,30 @@ func (all *Indexes) UnmarshalYAML(unmarshal func(any) error) error {
 	}
 	slices.SortFunc(*all, func(a, b index.Definition) int { return strings.Compare(a.Name, b.Name) })
 	return nil
+}
+
+// writtenIndex is a definition as topology.yaml has it. Unused options are omitted, because release 0.4.0 refuses them.
+type writtenIndex struct {
+	Class    string `yaml:"class"`
+	Prefix   string `yaml:"prefix"`
+	Suffix   any    `yaml:"suffix,omitempty"` // not a string, which would turn .10 into "0.1"
+	By       any    `yaml:"by,omitempty"`
+	Pointers bool   `yaml:"pointers,omitempty"`
+}
+
+func (w writtenIndex) define(name string) (index.Definition, error) {
+	d, err := index.Define(name, w.Class, w.Prefix, indexFields(w.By))
+	if err == nil && w.Pointers {
+		d, err = d.WithPointers()
+	}
+	if err != nil {
+		return d, err
+	}
+	suffix, isText := w.Suffix.(string)
+	if !isText && w.Suffix != nil {
+		return d, errors.New("suffix must be a text: put it in quotes")
+	}
+	return d.WithSuffix(suffix)
 }
 
 // indexFields returns the fields in the value of "by", which is a list, with or without brackets.
@@ -73,18 +94,16 @@ func indexFields(by any) (fields []string) {
 
 // MarshalYAML returns the indexes in the form that UnmarshalYAML reads.
 func (all Indexes) MarshalYAML() (any, error) {
-	written := map[string]any{}
+	written := map[string]writtenIndex{}
 	for _, d := range all {
-		var by []string
-		if d.Class == region.Profile || d.Class == region.Prefs {
-			by = d.FieldNames()
+		w := writtenIndex{Class: d.Class.String(), Prefix: d.Prefix, Pointers: d.HasPointers()}
+		if d.Suffix != "" {
+			w.Suffix = d.Suffix
 		}
-		for i := range by {
-			if !d.Fields[i].Numeric {
-				by[i] += ":text" // The name may contain a colon.
-			}
+		if d.HasNamedFields() {
+			w.By = d.TypedFieldNames()
 		}
-		written[d.Name] = map[string]any{"class": d.Class.String(), "prefix": d.Prefix, "by": by}
+		written[d.Name] = w
 	}
 	return written, nil
 }

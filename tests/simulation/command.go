@@ -37,7 +37,7 @@ func commands() map[string]func(w *World, words []string) {
 		"tell":     (*World).writePersonalData,  // writes personal data; arguments: REGION PERSON KIND
 		"erase":    (*World).requestErasure,     // requests the erasure of a person's data; arguments: REGION PERSON
 		"stock":    (*World).runStockCommand,    // changes a stock; arguments: REGION add|take|order|drop KEY UNITS, or REGION freeze
-		"index":    (*World).defineIndex,        // defines or removes an index; arguments: REGION NAME [CLASS PREFIX* FIELD …]
+		"index":    (*World).defineIndex,        // defines or removes an index; arguments: REGION NAME [CLASS PREFIX*SUFFIX FIELD …]
 		"progress": (*World).checkGCProgress,    // checks that regions have collected their garbage; arguments: REGION …
 		"must":     (*World).requireSuccess,     // sends a request that must succeed within 10 s; arguments: REGION KIND KEY …
 	}

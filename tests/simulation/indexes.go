@@ -64,8 +64,9 @@ func (d *simStore) IndexSourceRows(_ context.Context, of index.Definition, after
 			row.MemberName = ""
 		}
 		beyond := cmp.Or(cmp.Compare(row.Key, after.Key), cmp.Compare(row.MemberName, after.Member)) > 0
-		if beyond && row.LifecycleRowName == "" && of.Covers(row.Key) && len(page) < limit {
+		if beyond && row.LifecycleRowName == "" && strings.HasPrefix(row.Key, of.Prefix) && len(page) < limit {
 			after = index.SourceRow{Key: row.Key, Member: row.MemberName, Bytes: sourceRowBytes}
+			after.Deleted = of.Class == region.Prefs && !t.rows.Read([]region.Ref{{Class: of.Class, Key: row.Key}}, nil, math.MaxInt, nil).Items[0].Exists
 			page = append(page, after)
 		}
 	}
@@ -79,6 +80,28 @@ func (d *simStore) LastIndexSourceKey(ctx context.Context, of index.Definition) 
 		return "", err
 	}
 	return rows[len(rows)-1].Key, nil
+}
+
+// SampleOfEmptyIndex implements gc.IndexStore.
+func (d *simStore) SampleOfEmptyIndex(ctx context.Context, scan index.Scan) (region.Item, error) {
+	t, err := d.readDurable(ctx)
+	if err != nil {
+		return region.Item{}, err
+	}
+	ix := t.indexes.Find(scan.Definition)
+	if !ix.Build.Done {
+		return region.Item{}, &index.BuildingError{IndexStatus: ix.Status()}
+	}
+	for sortKey := range t.indexEntries[ix.ID] {
+		if scan.From <= sortKey && sortKey < scan.Below {
+			return region.Item{}, nil
+		}
+	}
+	items := t.rows.List(region.Range{Class: scan.Class, Prefix: scan.Prefix, Limit: scan.Limit, Now: scan.Now, MaxSkippedRows: scan.MaxSkipped}, math.MaxInt, nil).Items
+	if len(items) == 0 {
+		return region.Item{}, nil
+	}
+	return items[max(0, slices.IndexFunc(items, func(i region.Item) bool { return scan.Covers(i.Key) }))], nil
 }
 
 // QueryIndex implements api.IndexReader.

@@ -17,7 +17,7 @@ func (w *World) defineIndex(words []string) {
 	m := w.machine(words[0])
 	m.indexes = slices.DeleteFunc(slices.Clone(m.indexes), func(d index.Definition) bool { return d.Name == words[1] })
 	if len(words) > 2 {
-		d, err := index.Define(words[1], words[2], strings.TrimSuffix(words[3], "*"), words[4:])
+		d, err := parseIndex(words[1], words[2], words[3], words[4:])
 		if err != nil {
 			panic(err)
 		}
@@ -26,6 +26,16 @@ func (w *World) defineIndex(words []string) {
 	if !m.decommissioning {
 		m.reloadTopology(m.topology)
 	}
+}
+
+// parseIndex defines an index of the keys PREFIX*SUFFIX. The fields are JSON Pointers if the first begins with a slash.
+func parseIndex(name, class, keys string, by []string) (index.Definition, error) {
+	prefix, suffix, _ := strings.Cut(keys, "*")
+	d, err := index.Define(name, class, prefix, by)
+	if d.Suffix = suffix; err == nil && len(by) > 0 && strings.HasPrefix(by[0], "/") {
+		return d.WithPointers()
+	}
+	return d, err
 }
 
 // withIndexes returns a copy of t with the machine's indexes.

@@ -38,7 +38,7 @@ func TestSimulation_Indexes(t *testing.T) {
 // steps. It also writes profiles that are objects, and prefs with several indexed fields.
 func WithIndexes(seed uint64, base []Step) []Step {
 	g := &scheduleGenerator{Rand: rand.New(rand.NewPCG(seed, 13)), regions: strings.Split(base[0].Words[2], ",")}
-	initial := []string{"profile * f", "prefs * f", "prefs * f0 f1", "counter *", "tags *"}
+	initial := []string{"profile * f", "prefs * f", "prefs * f0 f1", "counter *", "tags *", "profile indexed*1 /o/b:bool /f", "prefs *2 /f0"}
 	for _, at := range g.regions {
 		for i, definition := range initial {
 			g.addStep("index %s i%d %s", at, i, definition)
@@ -58,7 +58,7 @@ func WithIndexes(seed uint64, base []Step) []Step {
 			case 0:
 				g.addStep("probe %s delete %s %s", at, g.pick("profile", "prefs"), key)
 			case 1, 2:
-				g.addStep(`probe %s put %s {"f":"i%d","n":%d} %s`, at, key, g.nextID, g.IntN(5)-2, expiry)
+				g.addStep(`probe %s put %s {"f":"i%d","n":%d,"o":{"b":%t}} %s`, at, key, g.nextID, g.IntN(5)-2, g.chanceInTen(5), expiry)
 			default:
 				g.addStep("probe %s patch %s %s i%d %s", at, key, g.pick("f0", "f1", "a,b,c,d,f,f0,f1,f2"), g.nextID, expiry)
 			}

@@ -20,9 +20,9 @@ import (
 func (w *pair) pick(of ...string) string { return of[w.chance.IntN(len(of))] }
 
 func (w *pair) indexDefinitions() (all []index.Definition) {
-	for i, spelled := range []string{"profile,,a,B:number", "prefs,,a,B:number", "prefs,a,B:number", "counter,", "tags,", "tags,a"} {
+	for i, spelled := range []string{"profile,,a,B:number", "prefs,,a,B:number", "prefs,a*b,/B:number", "counter,", "tags,", "tags,a"} {
 		words := strings.Split(spelled, ",")
-		d, err := index.Define(fmt.Sprint("i", i), words[0], words[1], words[2:])
+		d, err := parseIndex(fmt.Sprint("i", i), words[0], words[1], words[2:])
 		must(w.t, err)
 		all = append(all, d)
 	}
@@ -190,7 +190,7 @@ func (w *pair) scanRecords(p *party, d index.Definition, q index.Query) (items [
 	}
 	items = slices.DeleteFunc(items, func(item region.Item) bool {
 		values := indexedValues(d, item)
-		return len(values) < len(d.Fields) || compareValues(d, values, q.Equal) != 0 ||
+		return !d.Covers(item.Key) || len(values) < len(d.Fields) || compareValues(d, values, q.Equal) != 0 ||
 			q.From != nil && compareValues(d, values, append(q.Equal, *q.From)) < 0 ||
 			q.To != nil && compareValues(d, values, append(q.Equal, *q.To)) >= 0
 	})

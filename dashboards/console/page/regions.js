@@ -16,12 +16,13 @@ export class Regions {
 /** @param {{detail: string, remedy: string}} problem as /status has it */
 const problemItem = problem => element('li', {}, element('b', {}, problem.detail), problem.remedy)
 
-/** @param {{name: string, class: string, prefix: string, by: string[], state: string, percent: number}} index as /status has it */
+/** @param {{name: string, class: string, prefix: string, suffix?: string, by: string[], state: string, percent: number, skipped?: number}} index as /status has it */
 function indexItem(index) {
   const state = index.state === 'building'
     ? [`building, ${index.percent}% `, element('progress', { max: '100', value: String(index.percent), 'aria-label': `Build of ${index.name}` })]
     : [index.state]
-  return element('div', { title: `${index.class} ${index.prefix}* by ${index.by.join(', ')}` },
+  if (index.skipped) state.push(`, ${index.skipped} skipped`)
+  return element('div', { title: `${index.class} ${index.prefix}*${index.suffix ?? ''} by ${index.by.join(', ')}` },
     element('dt', {}, 'index'), element('dd', {}, `${index.name}: `, ...state))
 }
 
