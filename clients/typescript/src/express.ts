@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Client } from "./client.js";
 import { beforeHeaders, checkCookieOptions, Cookie } from "./cookies.js";
-import { isProblem, ProblemError, UnavailableError, UnknownOutcomeError } from "./errors.js";
+import { isProblem, PangeaError, ProblemError, UnavailableError, UnknownOutcomeError } from "./errors.js";
 import type { CookieOptions, OnBehind } from "./options.js";
 import { contextOf } from "./reader.js";
 import type { Session } from "./session.js";
@@ -59,6 +59,8 @@ export function pangea(client: Client, { onBehind = "reset", cookie = {} }: Midd
 export function pangeaErrors() {
   return (error: unknown, _request: IncomingMessage, response: ServerResponse, next: Next): void => {
     const known = responseFor(error);
+    // Express would respond with the problem's own status, such as 401 if the application has a wrong token.
+    if (!known && error instanceof ProblemError) return next(new PangeaError(error.message, { cause: error }));
     if (!known || response.headersSent) return next(error);
     // The route may have described the body that it meant to send.
     for (const name of response.getHeaderNames()) {
