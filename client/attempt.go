@@ -21,13 +21,10 @@ const (
 	outcomeUnknown                        // the attempt may have taken effect
 )
 
-// unresponsiveAfter is how long a request must go without a response before its endpoint counts as unavailable. It is
-// also the timeout of health probes.
-const unresponsiveAfter = time.Second
-
 // attempt sends the request to the endpoint once, provided that the server's version supports the request. It reports
 // the result to Config.Observe.
 func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Response, attemptOutcome, error) {
+	defer c.probeIfSlow(ctx, e)()
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
 	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, outcomeNoEffect
@@ -45,7 +42,7 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 
 // send sends the request to the endpoint once. The returned HTTP status is 0 if there was no response.
 func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (response request.Response, status int, o attemptOutcome, err error) {
-	begun, dialed, connected := time.Now(), false, false
+	dialed, connected := false, false
 	var formatErr error
 	trace := &httptrace.ClientTrace{
 		GetConn: func(string) { dialed = true }, // a custom http.RoundTripper may never call these httptrace hooks
@@ -63,7 +60,7 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	if err != nil && formatErr != nil {
 		return response, 0, outcomeNoEffect, formatErr
 	} else if err != nil {
-		if err = e.recordNoResponse(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
+		if err = e.recordNoResponse(ctx, err); dialed && !connected || certificateRefused(err) {
 			return response, 0, outcomeNoEffect, err
 		}
 		return response, 0, outcomeUnknown, err
@@ -84,10 +81,10 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	return response, resp.StatusCode, outcomeOfError(err), err
 }
 
-// recordNoResponse marks the endpoint as unavailable, unless the caller canceled the request or had a very short
-// deadline. It returns err with the endpoint's address added.
-func (e *endpoint) recordNoResponse(ctx context.Context, took time.Duration, err error) error {
-	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= unresponsiveAfter {
+// recordNoResponse marks the endpoint as unavailable, unless the request ended with its context; see probeIfSlow. It
+// returns err with the endpoint's address added.
+func (e *endpoint) recordNoResponse(ctx context.Context, err error) error {
+	if ctx.Err() == nil {
 		e.setAvailable(false)
 	}
 	return fmt.Errorf("%s does not respond: %w", e.address, err)
@@ -109,19 +106,4 @@ func outcomeOfError(err error) attemptOutcome {
 		return outcomeUnknown
 	}
 	return outcomeFinal
-}
-
-// probe reports whether the endpoint is ready, and records which region serves it. Probes detect recovery without
-// risking an application's request. Each probe uses a new connection, because a pooled connection may have caused the
-// failure.
-func (c *Client) probe(ctx context.Context, e *endpoint) (ready bool) {
-	ctx, cancel := context.WithTimeout(ctx, unresponsiveAfter)
-	defer cancel()
-	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.unpooled, e.address)
-	if err == nil {
-		e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
-	}
-	ready = err == nil && resp.StatusCode == http.StatusOK
-	e.setAvailable(ready)
-	return ready
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -32,18 +33,28 @@ type call struct {
 
 	retryAfter     time.Duration // the shortest Retry-After in the last pass over the endpoints; 0 if any endpoint sent none
 	attemptTimeout time.Duration // the timeout of the next attempt; used only for writes that may be retried in any region
+
+	passes            int // how many passes over the endpoints have begun
+	catchUp           catchUp
+	reconnectDeadline time.Time // when Config.ReconnectTimeout ends; zero unless the call is waiting to reconnect
 }
 
 // tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *call) tryEndpoints(ctx context.Context) (response request.Response, final bool, err error) {
 	olderBuilds := 0          // the number of endpoints whose build does not support the request
 	var regionalRefusal error // a refusal that another region might not repeat: a missing erasure or index, or too little stock
-	for i, e := range t.endpoints {
+	t.passes++
+	t.catchUp.refusal, t.catchUp.possible = nil, false
+	endpoints := t.endpoints
+	for i, e := range endpoints {
 		if ctx.Err() != nil {
 			return response, false, nil
 		}
 		last, problem := i == len(t.endpoints)-1, (*Problem)(nil)
+		begun := time.Now()
 		response, outcome, err := t.attempt(ctx, e, last)
+		t.catchUp.record(e, begun, response, err)
+		t.updateReconnectDeadline(begun, outcome, err)
 		if i == 0 || response.RetryAfter < t.retryAfter {
 			t.retryAfter = response.RetryAfter
 		}
@@ -88,11 +99,33 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 		case !errors.Is(t.lastErr, ErrBehind): // never overwrite ErrBehind, which is the most useful error for the application
 			t.lastErr = err
 		}
+		if regionalRefusal == nil && t.catchUp.hasFailed(endpoints[i+1:]) {
+			return request.Response{}, true, t.behindError() // The session must not merge the vector of the refusal.
+		}
 	}
 	if t.unknownOutcomeErr != nil && errors.Is(regionalRefusal, ErrEscrowUnavailable) { // keep retrying: an earlier attempt got no response, and may have taken the stock
 		return response, false, nil
 	}
 	return response, regionalRefusal != nil, regionalRefusal
+}
+
+// updateReconnectDeadline starts Config.ReconnectTimeout if the retry of a write that may have happened could not connect
+// to its only endpoint. Any other result of an attempt stops the timeout.
+func (t *call) updateReconnectDeadline(begun time.Time, outcome attemptOutcome, err error) {
+	_, noResponse := errors.AsType[*url.Error](err)
+	if t.unknownOutcomeErr == nil || len(t.endpoints) > 1 || outcome != outcomeNoEffect || !noResponse {
+		t.reconnectDeadline = time.Time{}
+	} else if t.reconnectDeadline.IsZero() {
+		t.reconnectDeadline = begun.Add(t.client.cfg.ReconnectTimeout)
+	}
+}
+
+// behindError returns the error for a call whose session is behind.
+func (t *call) behindError() error {
+	if t.unknownOutcomeErr != nil {
+		return &unknownOutcomeError{t.unknownOutcomeErr}
+	}
+	return t.catchUp.refusal
 }
 
 // staysWithBusyRegion reports whether p, which may be nil, is the 503 of a ready region to a conditional write.
@@ -127,15 +160,16 @@ func (t *call) wrapBatchLineError(err error) error {
 }
 
 // attempt sends the request to the endpoint e. A read times out after readTimeout, unless no other endpoint is left to
-// try.
+// try. After ErrBehind the last endpoint gets that timeout once too, so that its silence leaves time for the BehindPolicy.
 func (t *call) attempt(ctx context.Context, e *endpoint, isLastEndpoint bool) (request.Response, attemptOutcome, error) {
+	t.request.NoWait = hasPassed(t.catchUp.deadline) && !mayWaitForPeers(t.request)
 	if t.canRetryInAnyRegion {
 		return t.attemptInAnyRegion(ctx, e)
 	}
 	if !t.request.IsRead() {
 		return t.attemptWrite(ctx, e)
 	}
-	if !isLastEndpoint {
+	if !isLastEndpoint || t.passes == 1 && t.catchUp.refusal != nil {
 		var done context.CancelFunc
 		ctx, done = context.WithTimeout(ctx, readTimeout)
 		defer done()

@@ -96,12 +96,20 @@ func (c *Client) do(ctx context.Context, t *call) (request.Response, error) {
 		if response, final, err := t.tryEndpoints(ctx); final {
 			return response, err
 		}
+		if hasPassed(t.reconnectDeadline) {
+			return request.Response{}, &unknownOutcomeError{t.unknownOutcomeErr}
+		}
 		if p := (*Problem)(nil); errors.As(t.lastErr, &p) {
 			pause = maxBackoff
 		}
 		wait := pause/2 + rand.N(pause/2)
 		if t.retryAfter > maxBackoff {
 			wait += t.retryAfter
+		}
+		for _, deadline := range []time.Time{t.reconnectDeadline, t.catchUp.deadline} {
+			if left := time.Until(deadline); left > 0 {
+				wait = min(wait, left)
+			}
 		}
 		if !poll.Sleep(ctx, wait) {
 			return request.Response{}, t.timeoutError(ctx.Err())

@@ -37,6 +37,7 @@ const (
 	proxied = "503 of a proxy, which may have passed the request on"
 	unacked = "504, the write stands"
 	behind  = "503, it has not what the user has seen"
+	cutOff  = "503, only an unreachable region has what the user has seen"
 	silent  = "nothing for as long as the client waits"
 
 	soldOut  = "409, too few units are left"
@@ -92,6 +93,9 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		problem(w, 504, "not-acknowledged")
 	case behind:
 		problem(w, 503, "not-caught-up")
+	case cutOff:
+		w.WriteHeader(http.StatusServiceUnavailable)
+		_, _ = io.WriteString(w, `{"type":"/problems/not-caught-up","unreachable":["ap"]}`)
 	case silent:
 		<-r.Context().Done()
 	case refusal:
@@ -262,6 +266,8 @@ func TestNew_RefusesWhatCannotBeUsed(t *testing.T) {
 		{Addresses: []string{"http://127.0.0.1:8081/counter"}},
 		{Addresses: []string{"http://127.0.0.1:8081"}, Ack: "everyone"},
 		{Addresses: []string{"http://127.0.0.1:8081"}, Timeout: -1},
+		{Addresses: []string{"http://127.0.0.1:8081"}, ReconnectTimeout: -1},
+		{Addresses: []string{"http://127.0.0.1:8081"}, OnBehind: "wait"},
 	} {
 		if _, err := client.New(cfg); err == nil {
 			t.Errorf("%+v is taken", cfg)

@@ -30,6 +30,21 @@ type Config struct {
 	//
 	// Defaults to 10 s.
 	Timeout time.Duration
+	// ReconnectTimeout limits how long a write that may have happened waits for its region to accept connections again.
+	// The call then returns ErrUnknown. A longer time settles more writes across a restart, but blocks their callers.
+	//
+	// Defaults to 750 ms.
+	ReconnectTimeout time.Duration
+	// OnBehind says what a call does if no reachable region has all that its session has seen. Session.SetOnBehind
+	// overrides it.
+	//
+	// Defaults to BehindFail.
+	OnBehind BehindPolicy
+	// BehindTimeout is how long BehindStale and BehindReset wait for a region that may still catch up. It does not
+	// interrupt a request, which a region holds for up to a second.
+	//
+	// Defaults to 1 s.
+	BehindTimeout time.Duration
 	// Token is sent with each request, as Authorization: Bearer. All addresses must then use https or be loopback
 	// addresses.
 	Token string
@@ -86,9 +101,16 @@ func (c Config) withDefaults() (Config, error) {
 	if !c.Ack.valid() {
 		return c, fmt.Errorf("client: Ack is %q, want local, peer or all", c.Ack)
 	}
-	if c.Timeout < 0 {
-		return c, fmt.Errorf("client: Timeout is %v, want more than 0", c.Timeout)
+	if c.OnBehind != "" && c.OnBehind != BehindFail && !c.OnBehind.allowsOlderData() {
+		return c, fmt.Errorf("client: OnBehind is %q, want fail, stale or reset", c.OnBehind)
 	}
+	for name, timeout := range map[string]time.Duration{"Timeout": c.Timeout, "ReconnectTimeout": c.ReconnectTimeout, "BehindTimeout": c.BehindTimeout} {
+		if timeout < 0 {
+			return c, fmt.Errorf("client: %s is %v, want more than 0", name, timeout)
+		}
+	}
+	c.ReconnectTimeout = cmp.Or(c.ReconnectTimeout, 750*time.Millisecond)
+	c.BehindTimeout = cmp.Or(c.BehindTimeout, time.Second)
 	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
 	if c.HTTP != nil && (c.TLS != nil || c.CAFile != "") {
 		return c, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")

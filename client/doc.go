@@ -16,5 +16,5 @@
 //
 // A call ends with its context, or after Config.Timeout if the context has no deadline.
 //
-// This package and crdt are Pangea's Go API. They need nothing but the standard library.
+// This package, its subpackages and crdt are Pangea's Go API. They need only the standard library.
 package client

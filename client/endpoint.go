@@ -2,7 +2,6 @@ package client
 
 import (
 	"cmp"
-	"context"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,6 +12,7 @@ import (
 type endpoint struct {
 	address string
 	format  atomic.Pointer[cachedFormat] // nil if the server may have restarted since it was asked
+	probing atomic.Bool                  // a probe is running in the background
 
 	mu                sync.Mutex
 	lastServingRegion string        // the region that last responded at this address
@@ -25,9 +25,6 @@ type endpoint struct {
 func newEndpoint(address string) *endpoint {
 	return &endpoint{address: strings.TrimRight(address, "/")}
 }
-
-// Bounds of the exponential backoff between probes of an unavailable endpoint.
-const minProbeBackoff, maxProbeBackoff = 200 * time.Millisecond, 5 * time.Second
 
 func (e *endpoint) setAvailable(available bool) {
 	e.mu.Lock()
@@ -84,33 +81,15 @@ func (e *endpoint) targetRegion(hasOnceOption bool) string {
 	return e.lastServingRegion
 }
 
-// checkAvailability reports whether the endpoint is available, and whether a health probe is due.
-func (e *endpoint) checkAvailability(now time.Time) (available, probeDue bool) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.probeBackoff == 0 {
-		return true, false
-	}
-	if now.Before(e.nextProbe) {
-		return false, false
-	}
-	e.nextProbe = now.Add(maxProbeBackoff) // prevents a second probe while this one is in flight
-	return false, true
-}
-
 // orderedEndpoints returns the available endpoints followed by the others, each group in the order of Config.Addresses.
 // It also starts the probes that are due.
 func (c *Client) orderedEndpoints() []*endpoint {
-	now := time.Now()
 	var available, others []*endpoint
 	for _, e := range c.endpoints {
-		ok, probe := e.checkAvailability(now)
-		if probe {
-			go c.probe(context.Background(), e)
-		}
-		if ok {
+		if e.isAvailable() {
 			available = append(available, e)
 		} else {
+			c.startProbe(e)
 			others = append(others, e)
 		}
 	}

@@ -48,7 +48,7 @@ const (
 	// that does not support it.
 	ErrOlderBuild = request.Reason("older-build")
 	// ErrBehind means that no reachable region has caught up with the session. Wait until an up-to-date region is
-	// reachable, or call Session.Reset to read older data.
+	// reachable, or set Config.OnBehind to read older data.
 	ErrBehind = request.Reason("not-caught-up")
 	// ErrUnauthorized means that the request lacked https, or a valid token or certificate. Nothing was written.
 	ErrUnauthorized = request.Reason("unauthorized")

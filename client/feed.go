@@ -122,9 +122,10 @@ func (w *watchState) openFeed(ctx context.Context, e *endpoint, minVector string
 		r.MinVector = minVector
 	}
 	r.TraceParent, r.TraceState = traceHeadersFromContext(ctx)
+	defer c.probeIfSlow(ctx, e)()
 	resp, err := r.Open(f.ctx, c.unpooled, e.address)
 	if err != nil {
-		err = e.recordNoResponse(ctx, time.Since(f.openedAt), err)
+		err = e.recordNoResponse(f.ctx, err)
 	} else {
 		seen.Status, seen.Region, f.body = resp.StatusCode, resp.Header.Get("X-Served-By"), resp.Body
 		err = w.readHeaders(f, r, resp)

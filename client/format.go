@@ -34,7 +34,7 @@ func (e *endpoint) checkFormatSupported(ctx context.Context, via *http.Client, r
 	defer cancel()
 	resp, body, err := health.Send(attemptCtx, via, e.address)
 	if err != nil {
-		return response, e.recordNoResponse(attemptCtx, time.Since(begun), err)
+		return response, e.recordNoResponse(attemptCtx, err)
 	}
 	e.recordResponder(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {

@@ -16,7 +16,7 @@ import (
 )
 
 // IndexQuery selects records of a secondary index. The zero value selects all, in ascending order. Values must encode
-// to JSON as strings or numbers.
+// to JSON as strings, numbers or booleans.
 type IndexQuery struct {
 	Equal      []any // the values of the leading fields
 	From, To   any   // the inclusive lower and exclusive upper bound of the next field; nil or "" means none
@@ -73,10 +73,10 @@ func (s *Session) readIndex(ctx context.Context, index string, q IndexQuery, par
 		for _, value := range values {
 			encoded, _ := json.Marshal(value)
 			text := string(encoded)
-			if strings.IndexAny(text, `"-0123456789`) != 0 {
-				return request.Response{}, fmt.Errorf("an index is queried by strings and numbers, not by %v", value)
+			if strings.IndexAny(text, `"-0123456789tf`) != 0 {
+				return request.Response{}, fmt.Errorf("an index is queried by strings, numbers and booleans, not by %v", value)
 			}
-			_ = json.Unmarshal(encoded, &text) // This unquotes a string, and leaves a number as it is.
+			_ = json.Unmarshal(encoded, &text) // This unquotes a string, and leaves a number or boolean as it is.
 			parameters.Add(name, text)
 		}
 	}

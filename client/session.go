@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
@@ -16,9 +18,12 @@ import (
 // use.
 type Session struct {
 	client *Client
+	stale  atomic.Bool
 
 	mu            sync.Mutex
 	versionVector crdt.Vector
+	onBehind      BehindPolicy // "" stands for Config.OnBehind
+	resets        int          // how often BehindReset has cleared the vector
 }
 
 // Session resumes a session from the string that Session.Seen returned, or starts a new session if seen is empty.
@@ -59,15 +64,62 @@ func (s *Session) runCall(ctx context.Context, t *call, opts []Option) (request.
 			return request.Response{}, err
 		}
 	}
+	response, err := s.sendWithPolicy(ctx, t)
+	if o.outcome != nil {
+		*o.outcome = Outcome{response.ETag, response.Value, response.Changed}
+	}
+	return response, err
+}
+
+// sendWithPolicy sends the call with the session's version vector. If the session is behind, it applies the BehindPolicy.
+func (s *Session) sendWithPolicy(ctx context.Context, t *call) (request.Response, error) {
+	s.mu.Lock()
+	policy, resets := cmp.Or(s.onBehind, s.client.cfg.OnBehind), s.resets
+	s.mu.Unlock()
+	if !policy.allowsOlderData() {
+		return s.sendAndMerge(ctx, t)
+	}
+	ctx, cancel := s.client.withDefaultTimeout(ctx) // One deadline covers the repeat too.
+	defer cancel()
+	t.catchUp.timeout = s.client.cfg.BehindTimeout
+	unsent := *t
+	response, err := s.sendAndMerge(ctx, t)
+	switch {
+	case !errors.Is(err, ErrBehind) && !isVectorRefused(err):
+	case t.unknownOutcomeErr != nil, errors.Is(err, ErrUnknown): // A repeat could apply the write twice.
+	case policy == BehindReset && !errors.Is(err, context.Canceled): // Even if no time is left, the reset helps the next call.
+		s.resetOnce(resets)
+		if ctx.Err() == nil {
+			*t = unsent
+			return s.sendAndMerge(ctx, t)
+		}
+	case t.request.IsRead() && ctx.Err() == nil:
+		s.stale.Store(true)
+		*t = unsent
+		return s.client.do(ctx, t)
+	}
+	return response, err
+}
+
+// resetOnce clears the version vector, unless a concurrent call has done so since the session had the given number of
+// resets. A second reset would forget what that call has written.
+func (s *Session) resetOnce(resets int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.resets == resets {
+		s.versionVector, s.resets = crdt.Vector{}, resets+1
+	}
+}
+
+// sendAndMerge sends the call with the session's version vector, and merges that of the response.
+func (s *Session) sendAndMerge(ctx context.Context, t *call) (request.Response, error) {
+	r := &t.request
 	r.MinVector = s.Seen()
 	response, err := s.client.do(ctx, t)
 	if err == nil && r.IsRead() && !strings.HasPrefix(r.Path, "/handle/") {
 		s.shorten(r.MinVector, response.HeaderVector)
 	}
 	s.mergeVector(cmp.Or(response.HeaderVector, response.Vector))
-	if o.outcome != nil {
-		*o.outcome = Outcome{response.ETag, response.Value, response.Changed}
-	}
 	return response, err
 }
 

@@ -2,6 +2,7 @@ package terminal
 
 import (
 	"fmt"
+	"math"
 	"net/http"
 	"os"
 	"strings"
@@ -12,6 +13,10 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/region/trust"
 )
+
+// ReconnectTimeout is the client.Config.ReconnectTimeout of commands. It never ends, so that a write waits for a restarting
+// region until the call's deadline.
+const ReconnectTimeout = time.Duration(math.MaxInt64)
 
 // ConnectionFlags returns the flags that Config reads.
 func ConnectionFlags() []cli.Flag {
@@ -26,7 +31,7 @@ func ConnectionFlags() []cli.Flag {
 
 // Config returns the configuration of a client for --address or, without it, for the regions of topology.yaml.
 func Config(c *cli.Command) (client.Config, error) {
-	cfg := client.Config{CAFile: c.String("ca"), Token: strings.TrimSpace(os.Getenv(trust.TokenEnvVar))}
+	cfg := client.Config{CAFile: c.String("ca"), Token: strings.TrimSpace(os.Getenv(trust.TokenEnvVar)), ReconnectTimeout: ReconnectTimeout}
 	for address := range strings.FieldsSeq(strings.ReplaceAll(c.String("address"), ",", " ")) {
 		switch {
 		case strings.Contains(address, "://"):
@@ -46,7 +51,7 @@ func Config(c *cli.Command) (client.Config, error) {
 		return cfg, fmt.Errorf("%w; or name a region or router with --address URL", err)
 	}
 	transport := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: 15 * time.Second}
-	cfg = client.Config{HTTP: trust.NewCLIAccess(topo).Client(transport)}
+	cfg = client.Config{HTTP: trust.NewCLIAccess(topo).Client(transport), ReconnectTimeout: ReconnectTimeout}
 	if name != "" {
 		r, err := topo.Region(name)
 		cfg.Addresses = []string{"http://" + r.HTTP}

@@ -87,6 +87,8 @@ func (r Request) ParseBody(status int, body []byte) (a Response, err error) {
 		if err = json.Unmarshal(body, p); err == nil && !p.Foreign() {
 			if p.Status = status; p.Name() == "changed" {
 				_ = json.Unmarshal(body, &a) // the problem also has the record's current value and entity tag
+			} else if p.Name() == "not-caught-up" {
+				_ = json.Unmarshal(body, &struct{ Unreachable *[]string }{&a.Unreachable})
 			}
 			return a, p
 		}

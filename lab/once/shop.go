@@ -54,7 +54,10 @@ func (s *shop) connectAndFillCarts(ctx context.Context) error {
 		addresses = append(addresses, s.Topology.URLs()[name])
 	}
 	for i := range addresses {
-		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: markIfBlockedByReservation})
+		c, err := client.New(client.Config{
+			Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Observe: markIfBlockedByReservation,
+			Timeout: time.Minute, ReconnectTimeout: time.Minute,
+		})
 		if err != nil {
 			return err
 		}
