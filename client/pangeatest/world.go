@@ -20,7 +20,8 @@ type Config struct {
 
 // World is a running world.
 type World struct {
-	Client    *client.Client    // a client for Address
+	Client    *client.Client    // a client for all regions, in the order of Config.Regions
+	Regions   map[string]string // the URL of each region, by name; applications should use these
 	Address   string            // the URL of the first region's router
 	Addresses map[string]string // the URL of each router, by region
 	Root      string            // the folder to pass to `pangea --root`
@@ -29,8 +30,9 @@ type World struct {
 // Start starts an empty world, and waits until it is ready. The world is deleted when the test ends or is killed.
 func Start(t testing.TB, cfg Config) *World {
 	t.Helper()
+	names := cmp.Or(strings.Join(cfg.Regions, ","), "us")
 	cmd := exec.Command(cmp.Or(os.Getenv("PANGEA_BIN"), "pangea"), "sandbox",
-		"--regions", cmp.Or(strings.Join(cfg.Regions, ","), "us"), "--indexes", cmp.Or(cfg.Indexes, "{}"))
+		"--regions", names, "--indexes", cmp.Or(cfg.Indexes, "{}"))
 	cmd.Stderr = t.Output()
 	input, inputErr := cmd.StdinPipe()
 	output, err := cmd.StdoutPipe()
@@ -44,11 +46,21 @@ func Start(t testing.TB, cfg Config) *World {
 	})
 	w := &World{}
 	if err = json.NewDecoder(output).Decode(w); err == nil {
-		w.Client, err = client.New(client.Config{Addresses: []string{w.Address}})
+		w.Client, err = client.New(client.Config{Addresses: w.clientAddresses(names)})
 	}
 	if err != nil {
 		t.Fatalf("pangeatest: the world did not start: %v", err)
 	}
 	t.Cleanup(w.Client.Close)
 	return w
+}
+
+// clientAddresses returns the URLs of the regions with the comma-separated names. For a pangea of release 0.4.0, which
+// does not report them, it returns those of their routers.
+func (w *World) clientAddresses(names string) (addresses []string) {
+	for name := range strings.SplitSeq(names, ",") {
+		name = strings.TrimSpace(name)
+		addresses = append(addresses, cmp.Or(w.Regions[name], w.Addresses[name]))
+	}
+	return addresses
 }

@@ -81,6 +81,9 @@ func TestStart_GivesSeparateReadyWorldsAndRemovesThem(t *testing.T) {
 		if w.Addresses[name] != w.Address {
 			t.Errorf("the addresses are %v, want %s for %s", w.Addresses, w.Address, name)
 		}
+		if region := w.Regions[name]; region == "" || region == w.Address {
+			t.Errorf("the regions are %v, want an address for %s that is not its router's", w.Regions, name)
+		}
 		s, err := w.Client.Session("")
 		must(t, err)
 		_, err = s.Add(t.Context(), "👍:"+name, 1)
