@@ -13,9 +13,9 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
-	"time"
 
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/client/pangeahttp"
 )
 
 var (
@@ -82,22 +82,14 @@ func logOut(ctx context.Context, v *visit) (any, error) {
 	return message("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
 }
 
-// authenticate resumes the visitor's Pangea session, in any region, and identifies the logged-in user.
-func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
-	v = &visit{shop: s, w: w, r: r}
+// authenticate identifies the logged-in user, if there is one.
+func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.Request) (*visit, error) {
+	v := &visit{shop: s, Session: pangeahttp.Session(r), w: w, r: r}
 	login := validLogin.FindStringSubmatch(v.cookie("login"))
-	if v.Session, err = s.db.Session(v.cookie("seen")); err != nil || login == nil {
-		v.Session, err = s.db.Session("")
-		return v, err
+	if login == nil {
+		return v, nil
 	}
-	key := loginKey(login[1], login[0])
-	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	if err = v.Profile(brief, key, new(string)); err != nil && !errors.Is(err, client.ErrNotFound) {
-		v.Reset() // this region is behind the visitor's session: show older data, with a notice
-		w.Header().Set("Shop-Behind", "true")
-		err = v.Profile(ctx, key, new(string))
-	}
+	err := v.Profile(ctx, loginKey(login[1], login[0]), new(string))
 	if err == nil {
 		v.me = login[1]
 	}

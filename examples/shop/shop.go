@@ -15,6 +15,7 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/client/pangeahttp"
 )
 
 //go:embed index.html shop.css shop.js
@@ -53,7 +54,8 @@ func (s *shop) routes() http.Handler {
 	} {
 		mux.Handle(pattern, s.serve(do))
 	}
-	return http.MaxBytesHandler(http.NewCrossOriginProtection().Handler(mux), 4<<10)
+	withSession := pangeahttp.Middleware(s.db, pangeahttp.Config{})
+	return http.MaxBytesHandler(http.NewCrossOriginProtection().Handler(withSession(mux)), 4<<10)
 }
 
 // An action returns the value to send as JSON. An error of the type refusal is shown to the visitor.
@@ -85,15 +87,15 @@ func (s *shop) serve(do action) http.HandlerFunc {
 		v, err := s.authenticate(ctx, w, r)
 		if err == nil {
 			response, err = do(ctx, v)
-			v.setCookie("seen", v.Seen())
 		}
+		w.Header().Set("Shop-Behind", fmt.Sprint(v.WasReset())) // the page then says that it shows older data
 		w.Header().Set("Content-Type", "application/json")
 		if why, ok := errors.AsType[refusal](err); ok {
 			w.WriteHeader(http.StatusConflict)
 			response = message("%s", why)
 		} else if err != nil {
 			log.Printf("%s in %s: %q", r.Pattern, s.Name, err)
-			w.WriteHeader(http.StatusServiceUnavailable)
+			w.WriteHeader(pangeahttp.Status(err))
 			response = message("We cannot confirm that right now. Please look again in a moment.")
 		}
 		_ = json.NewEncoder(w).Encode(response)
@@ -103,6 +105,7 @@ func (s *shop) serve(do action) http.HandlerFunc {
 // serveUpdates sends the page an event at the start, and when stock, an account or the visitor's records change.
 func (s *shop) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream") // with any other content type the browser would not reconnect
+	_ = http.NewResponseController(w).Flush()           // send the header now, so that the feed never changes the cookie
 	v, err := s.authenticate(r.Context(), w, r)
 	if err != nil {
 		return

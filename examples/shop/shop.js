@@ -22,7 +22,7 @@ function show(id, children) {
 
 async function get(path, query) {
   const response = await fetch(path + '?' + new URLSearchParams(query)), result = await response.json()
-  if (response.headers.has('Shop-Behind')) notify('This region does not have your latest changes yet.')
+  if (response.headers.get('Shop-Behind') === 'true') notify('This region does not have your latest changes yet.')
   if (!response.ok) throw new Error(result.message)
   return result
 }

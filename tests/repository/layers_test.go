@@ -94,7 +94,7 @@ func TestRulesAreBelowHTTP(t *testing.T) {
 func TestExamplesUseOnlyTheClient(t *testing.T) {
 	for _, p := range packages(t) {
 		for _, imported := range p.Imports {
-			if strings.HasPrefix(p.ImportPath, module+"examples/") && strings.HasPrefix(imported, module) && imported != module+"client" {
+			if strings.HasPrefix(p.ImportPath, module+"examples/") && strings.HasPrefix(imported, module) && !strings.HasPrefix(imported+"/", module+"client/") {
 				t.Errorf("%s imports %s, which is not Pangea's API", p.ImportPath, imported)
 			}
 		}
