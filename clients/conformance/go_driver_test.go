@@ -37,6 +37,10 @@ type call struct {
 	IfMatch        string `json:"if_match"`
 	IfAbsent       bool   `json:"if_absent"`
 	IfExists       bool   `json:"if_exists"`
+
+	OnBehind           client.BehindPolicy `json:"on_behind"`
+	BehindTimeoutMS    int                 `json:"behind_timeout_ms"`
+	ReconnectTimeoutMS int                 `json:"reconnect_timeout_ms"`
 }
 
 // goDriver is the driver of the Go client.
@@ -67,11 +71,12 @@ func newGoDriver(t *testing.T, httpClient *http.Client) driver {
 		if c.Call == "next" {
 			s = d.feedSession
 		}
+		s.SetOnBehind(c.OnBehind)
 		result, err := d.do(t.Context(), s, c)
-		if err == nil {
-			return encode(reply{Result: result, Session: s.Seen()}), nil
+		r := reply{Result: result, Session: s.Seen(), Stale: s.Stale(), WasReset: s.WasReset()}
+		if err != nil {
+			r.Result, r.Error, r.Message = nil, errorName(err), err.Error()
 		}
-		r := reply{Error: errorName(err), Message: err.Error(), Session: s.Seen()}
 		if refused, ok := errors.AsType[*client.LineError](err); ok {
 			r.Line = refused.Line
 		}
@@ -89,13 +94,20 @@ func (d *goDriver) close() {
 func (d *goDriver) connect(c call) (err error) {
 	d.close()
 	d.client, err = client.New(client.Config{
-		Addresses: c.Addresses, Token: c.Token, CAFile: c.CAFile, HTTP: d.http,
-		Timeout: time.Duration(c.TimeoutMS) * time.Millisecond,
+		Addresses: c.Addresses, Token: c.Token, CAFile: c.CAFile, HTTP: d.http, OnBehind: c.OnBehind,
+		Timeout:          time.Duration(c.TimeoutMS) * time.Millisecond,
+		BehindTimeout:    time.Duration(c.BehindTimeoutMS) * time.Millisecond,
+		ReconnectTimeout: time.Duration(c.ReconnectTimeoutMS) * time.Millisecond,
 	})
 	return err
 }
 
 func (d *goDriver) do(ctx context.Context, s *client.Session, c call) (any, error) {
+	if c.TimeoutMS > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Duration(c.TimeoutMS)*time.Millisecond)
+		defer cancel()
+	}
 	switch c.Call {
 	case "preview_erasure":
 		return d.client.PreviewErasure(ctx, client.Subject{Prefixes: c.Prefixes})

@@ -7,12 +7,16 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
 // fault is what a proxy does to a request. README.md explains the members.
@@ -22,6 +26,7 @@ type fault struct {
 	Within       string
 	Meanwhile    object
 	Value        string
+	DownMS       int `json:"down_ms"`
 
 	used, struck bool // guarded by proxy.mu
 }
@@ -30,7 +35,9 @@ type fault struct {
 type proxy struct {
 	url, target string
 	transport   *http.Transport
-	requests    atomic.Int64 // without health checks
+	requests    atomic.Int64       // without health checks
+	noWait      atomic.Int64       // the requests with Prefer: wait=0
+	crashes     chan time.Duration // each value closes the port and all connections for that long
 
 	mu    sync.Mutex
 	fault *fault
@@ -38,18 +45,40 @@ type proxy struct {
 
 func startProxy(t *testing.T, target string) *proxy {
 	// On a reused connection, the transport would repeat requests by itself.
-	p := &proxy{target: target, transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}
-	server := httptest.NewServer(p)
-	p.url = server.URL
-	t.Cleanup(func() { server.Config.Close() }) // Unlike server.Close, this does not wait for open feeds.
+	p := &proxy{target: target, crashes: make(chan time.Duration, 1), transport: &http.Transport{DisableKeepAlives: true, DisableCompression: true}}
+	address := porttest.Address(t)
+	p.url = "http://" + address
+	p.listen(t, address)
 	return p
+}
+
+// listen serves until the test ends, except during a crash.
+func (p *proxy) listen(t *testing.T, address string) {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		t.Error(err)
+		return
+	}
+	server := &http.Server{Handler: p}
+	go func() { _ = server.Serve(listener) }()
+	go func() {
+		var downtime time.Duration
+		select {
+		case downtime = <-p.crashes:
+		case <-t.Context().Done():
+		}
+		server.Close()
+		if poll.Sleep(t.Context(), downtime) && t.Context().Err() == nil {
+			p.listen(t, address)
+		}
+	}()
 }
 
 // arm replaces the fault, and returns an error if the previous one never struck.
 func (p *proxy) arm(next *fault) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if f := p.fault; f != nil && !f.struck {
+	if f := p.fault; f != nil && f.Kind != "none" && !f.struck {
 		return fmt.Errorf("the fault %s on %q at %s never struck", f.Kind, f.On, f.At)
 	}
 	p.fault = next
@@ -78,6 +107,9 @@ func (p *proxy) noteStrike(f *fault, effective bool) {
 func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path != "/healthz" && r.URL.Path != "/readyz" {
 		p.requests.Add(1)
+	}
+	if strings.Contains(strings.Join(r.Header.Values("Prefer"), ","), "wait=0") {
+		p.noWait.Add(1)
 	}
 	body, err := io.ReadAll(r.Body)
 	abortIf(err != nil)
@@ -118,6 +150,11 @@ func (p *proxy) respond(w http.ResponseWriter, r *http.Request, response *http.R
 		abortIf(f.Kind == "lose-response")
 		http.Error(w, "The upstream connection was reset.", http.StatusServiceUnavailable)
 		return
+	case "crash":
+		p.noteStrike(f, response.StatusCode < 300)
+		p.crashes <- time.Duration(f.DownMS) * time.Millisecond
+		<-r.Context().Done()
+		panic(http.ErrAbortHandler)
 	case "race":
 		p.noteStrike(f, response.StatusCode == http.StatusPreconditionFailed)
 	case "set-format":

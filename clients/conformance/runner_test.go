@@ -28,6 +28,9 @@ type reply struct {
 	Error   string `json:"error,omitempty"`
 	Message string `json:"message,omitempty"`
 	Line    int    `json:"line,omitempty"`
+
+	Stale    bool `json:"stale,omitempty"`
+	WasReset bool `json:"was_reset,omitempty"`
 }
 
 // world is where scenarios are played.
@@ -99,6 +102,9 @@ func (w *world) newPlayers(t *testing.T, drivers map[string]driver) (players []*
 
 func (p *player) take(s step) error {
 	switch {
+	case s.SleepMS > 0:
+		time.Sleep(time.Duration(s.SleepMS) * time.Millisecond)
+		return nil
 	case s.Fault != nil:
 		f := *s.Fault
 		f.Meanwhile = p.variables.expand(f.Meanwhile).(object)
@@ -158,9 +164,12 @@ func covers(session, version string) bool {
 func (p *player) checkCall(s step) error {
 	for _, proxy := range p.proxies {
 		proxy.requests.Store(0)
+		proxy.noWait.Store(0)
 	}
+	begun := time.Now()
 	r, err := p.call(s.Call, s.With)
-	want := p.variables.expand(s.Want)
+	took := time.Since(begun).Milliseconds()
+	want, wantSession := p.variables.expand(s.Want), p.variables.expandText(s.WantSession)
 	switch {
 	case err != nil:
 		return err
@@ -170,15 +179,28 @@ func (p *player) checkCall(s step) error {
 		return fmt.Errorf("the outcome is unknown, but the message is %q", r.Message)
 	case want != nil && !matches(r.Result, want):
 		return fmt.Errorf("got %.600s, want %.600s", encode(r.Result), encode(want))
-	case s.WantSession != "" && r.Session != s.WantSession:
-		return fmt.Errorf("the session is %q, want %q", r.Session, s.WantSession)
+	case wantSession != "" && r.Session != wantSession:
+		return fmt.Errorf("the session is %q, want %q", r.Session, wantSession)
+	case r.Stale != s.Stale || r.WasReset != s.WasReset:
+		return fmt.Errorf("got %.600s, want stale %v and was_reset %v", encode(r), s.Stale, s.WasReset)
+	case took < s.MinMS || s.MaxMS > 0 && took > s.MaxMS:
+		return fmt.Errorf("the call took %d ms, with min_ms %d and max_ms %d", took, s.MinMS, s.MaxMS)
+	}
+	return cmp.Or(p.checkRequests(s), p.save(s.Save, r))
+}
+
+func (p *player) checkRequests(s step) error {
+	for name, want := range s.SentNoWait {
+		if got := p.proxies[name].noWait.Load(); got != int64(want) {
+			return fmt.Errorf("%s got %d requests with Prefer: wait=0, want %d", name, got, want)
+		}
 	}
 	for name, want := range s.Sent {
 		if got := p.proxies[name].requests.Load(); got != int64(want) {
 			return fmt.Errorf("%s got %d requests, want %d", name, got, want)
 		}
 	}
-	return p.save(s.Save, r)
+	return nil
 }
 
 func (p *player) save(sources map[string]string, r reply) error {

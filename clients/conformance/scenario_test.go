@@ -30,6 +30,7 @@ type scenario struct {
 type step struct {
 	Note    string
 	Pangea  string
+	SleepMS int `json:"sleep_ms"`
 	Fault   *fault
 	Connect []string
 	Direct  bool
@@ -46,6 +47,11 @@ type step struct {
 	WantSession string `json:"want_session"`
 	WantChanges []any  `json:"want_changes"`
 	Sent        map[string]int
+	SentNoWait  map[string]int `json:"sent_no_wait"`
+	Stale       bool
+	WasReset    bool  `json:"was_reset"`
+	MinMS       int64 `json:"min_ms"`
+	MaxMS       int64 `json:"max_ms"`
 }
 
 func loadTable(t *testing.T) (all table) {
