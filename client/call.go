@@ -192,6 +192,9 @@ func (t *call) attemptWrite(ctx context.Context, e *endpoint) (response request.
 		if ctx.Err() != nil {
 			return response, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
 		}
+		if !e.isAvailable() && slices.ContainsFunc(t.endpoints, (*endpoint).isAvailable) {
+			return response, outcomeNoEffect, fmt.Errorf("%s is not ready", e.address)
+		}
 	}
 	for n := range 2 * maxRegionsPerAddress {
 		if !chosen && n%maxRegionsPerAddress == 0 {
