@@ -53,7 +53,7 @@ func (n *Node) streamEndpointOf(name string, t *topology.Topology) streamEndpoin
 func (n *Node) connect(r streamEndpoint) (*peerLink, error) {
 	c := stream.PeerConfig{
 		LocalRegion: n.cfg.Region, PeerRegion: r.name, Address: r.address, Namespace: r.namespace, CredentialsFile: r.credentials,
-		Trust: n.trust, OnReport: n.tracker.ObserveReport, Logger: n.cfg.Logger,
+		Trust: n.trust, OnReport: n.tracker.ObserveReport, OnLink: n.tracker.ObserveLink, Logger: n.cfg.Logger,
 	}
 	if r.usesNATSCluster {
 		c.ConfirmInstanceID = n.peerProcessIDChecker(r.name)

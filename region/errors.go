@@ -55,3 +55,11 @@ func RefusalAfter(err error) error {
 	}
 	return nil
 }
+
+// UnreachableError ends a wait for the entries or acknowledgements of Regions, which neither this region nor its other
+// peers can reach.
+type UnreachableError struct{ Regions []string }
+
+func (e *UnreachableError) Error() string {
+	return fmt.Sprintf("the regions %v are unreachable", e.Regions)
+}

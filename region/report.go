@@ -94,6 +94,7 @@ type ReportEcho struct {
 	PreviousEpoch   uint32    `json:"former,omitempty"`  // the peer's highest known epoch before its latest restart
 	LeadershipProbe uint64    `json:"ask,omitempty"`     // copied from the peer's latest status report, so that the peer can confirm that it is still the leader
 	Promised        Ballot    `json:"promised,omitzero"` // a Paxos promise that the peer made but has lost, for example in a restore; otherwise zero
+	Silent          bool      `json:"silent,omitempty"`  // nothing arrives from the peer any more, and what has arrived is stored or refused
 	SentAt          time.Time `json:"sent_at"`           // when the report was sent, by the clock of its sender
 	ReceivedAt      time.Time `json:"received_at"`       // when the report arrived, by the clock of its receiver
 }

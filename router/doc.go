@@ -8,8 +8,8 @@
 // # Guarantees
 //
 // A request reaches the region as it was sent: escaped path, query, headers and body are never
-// rewritten, and nothing is redirected. Only hop-by-hop headers are dropped, and
-// X-Min-Version-Vector is raised during a planned move.
+// rewritten, and nothing is redirected. Only hop-by-hop headers are dropped,
+// X-Min-Version-Vector is raised during a planned move, and a second wait for it is shortened.
 //
 // A request is retried in another region only if it is a read, or if the first attempt certainly had no effect: it got
 // a 503, or no connection was made. Any other request whose connection breaks gets a 504, because its outcome is

@@ -12,6 +12,8 @@ import (
 const (
 	versionVectorHeader    = "X-Version-Vector"
 	minVersionVectorHeader = "X-Min-Version-Vector"
+	// shortVectorWaitPreference keeps the waits in two regions, and the round trips, within the 2 s that clients give a read.
+	shortVectorWaitPreference = "vector-wait=0.4"
 )
 
 // appendRequestHeaders appends to the buffer b the request line and headers with which a client's request is forwarded
@@ -35,6 +37,9 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	}
 	if raised != "" {
 		b = appendHeaderField(b, minVersionVectorHeader, raised)
+	}
+	if t.shortVectorWait {
+		b = appendHeaderField(b, "Prefer", shortVectorWaitPreference)
 	}
 	if length > 0 || !r.IsGet() && !r.IsHead() {
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(length), 10), "\r\n"...)

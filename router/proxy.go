@@ -29,6 +29,7 @@ type proxyRequest struct {
 	deadline            time.Time      // the time by which the response must begin
 	responseIdleTimeout time.Duration  // the longest pause allowed while the region sends the body; a large batch pauses for each commit
 	clientRequestedWait time.Duration  // the duration from the client's Prefer: wait header
+	hasRequestedWait    bool           // the client has sent that header
 	preferredRegion     string         // the region to try next, if it is ready
 	triedRegions        []int          // the indexes of the regions that were tried or are excluded
 	errorResponseCount  int            // the number of ready regions that responded with an error
@@ -79,7 +80,7 @@ func (f *proxyRequest) proxy() {
 
 // dispatch sends the fully read request to a region, and responds to the client.
 func (f *proxyRequest) dispatch() {
-	f.clientRequestedWait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
+	f.clientRequestedWait, f.hasRequestedWait = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
 	f.startedAt = time.Now() // the time that the client took to send the body does not count
 	f.deadline, f.responseIdleTimeout = f.startedAt.Add(f.cfg.Timeout+f.clientRequestedWait), 3*f.cfg.Timeout+f.clientRequestedWait
 	if a := f.tryRegions(); a != nil {

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -29,13 +30,14 @@ func (f *proxyRequest) tryRegions() *response {
 		if t.stale && f.mayIgnoreRouterVector() {
 			t.minVector = nil // The region cannot catch up, and its pinned records do not depend on that.
 		}
+		t.shortVectorWait = best != nil && best.outcome == outcomeNotCaughtUp && !f.hasRequestedWait
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
 		if ended == outcomeEscrowUnavailable {
 			f.preferredRegion, again = parseProblem(a.bufferedBody).Region, again && !f.clientRestrictsRegion()
 		}
-		again = again && !f.staysWithBusyRegion(a)
+		again = again && !f.staysWithBusyRegion(a) && (ended != outcomeNotCaughtUp || f.preferRegionWithWrites(a))
 		best = f.selectResponse(best, a)
 		if !again || time.Until(f.deadline) < f.minTimeForRetry(ended) {
 			return best
@@ -47,6 +49,21 @@ func (f *proxyRequest) tryRegions() *response {
 			f.errorResponseCount++
 		}
 	}
+}
+
+// preferRegionWithWrites reports whether another region may serve a request after the problem not-caught-up. If the
+// problem names unreachable regions, only they have the missing writes, and the router may still reach one.
+func (f *proxyRequest) preferRegionWithWrites(a *response) bool {
+	var problem struct{ Unreachable []string }
+	_ = json.Unmarshal(a.bufferedBody, &problem) // classify has parsed it before.
+	for _, name := range problem.Unreachable {
+		if t, ok := f.table.pickRegion(name, f.triedRegions); ok && t.name == name {
+			f.preferredRegion = name
+			return true
+		}
+	}
+	// The missing writes may be those that only the router requires, or the client may want to wait in any case.
+	return problem.Unreachable == nil || a.minVector != nil || f.hasRequestedWait
 }
 
 // staysWithBusyRegion reports whether a conditional write was refused by a region that may still serve other clients.

@@ -95,6 +95,7 @@ type destination struct {
 	stale           bool        // the region cannot merge its peers' writes
 	raisesMinVector bool        // later requests to other regions require the version vector of the response
 	minVector       crdt.Vector // the version vector that the region must reach before it responds; nil if there is none
+	shortVectorWait bool        // the request gets shortVectorWaitPreference
 }
 
 // pickRegion returns the preferred region if it is ready, and otherwise the current region. If that region was already

@@ -13,9 +13,20 @@ const MaxPreferredWait = 30 * time.Second
 // PreferredWait returns the duration of the first valid "Prefer: wait=N" among the header values, capped at MaxPreferredWait,
 // and whether there is one. Invalid preferences are ignored, as RFC 7240 requires.
 func PreferredWait(headerValues [][]byte) (time.Duration, bool) {
+	return preferredDuration(headerValues, "wait")
+}
+
+// PreferredVectorWait is like PreferredWait for "vector-wait=N", which limits only the wait for a version vector.
+func PreferredVectorWait(headerValues [][]byte) (time.Duration, bool) {
+	return preferredDuration(headerValues, "vector-wait")
+}
+
+func preferredDuration(headerValues [][]byte, preference string) (time.Duration, bool) {
 	for name, value := range preferences(headerValues) {
-		seconds, err := strconv.ParseFloat(string(value), 64)
-		if bytes.EqualFold(name, []byte("wait")) && err == nil && seconds >= 0 {
+		if !bytes.EqualFold(name, []byte(preference)) {
+			continue
+		}
+		if seconds, err := strconv.ParseFloat(string(value), 64); err == nil && seconds >= 0 {
 			return time.Duration(min(seconds, MaxPreferredWait.Seconds()) * float64(time.Second)), true
 		}
 	}

@@ -25,7 +25,8 @@ func (c *httpCall) startErasure() error {
 	c.key = uuid.NewString()
 	result, err := c.commit(&region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countErasureMatches(subject)}})
 	if errors.Is(err, service.ErrNotAcknowledged) && !errors.Is(err, service.ErrMayBeLost) {
-		p := problemNotAcknowledged.withDetail("The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again.")
+		p := c.asProblem(err)
+		p.detail = "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 		p.batchLineOrErasureID = result.Value
 		return p
 	}

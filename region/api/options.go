@@ -40,7 +40,10 @@ func (c *httpCall) parseOptions(isWrite bool) (err error) {
 	}
 	preferences := head.PeekAll("Prefer")
 	if wait, ok := httpserver.PreferredWait(preferences); ok {
-		c.request.MinVectorTimeout, c.request.AckTimeout = wait, wait
+		c.request.MinVectorTimeout, c.request.AckTimeout, c.request.WaitsForUnreachable = wait, wait, true
+	}
+	if wait, ok := httpserver.PreferredVectorWait(preferences); ok {
+		c.request.MinVectorTimeout = min(c.request.MinVectorTimeout, wait)
 	}
 	c.options.preferMinimalResponse = httpserver.PrefersMinimal(preferences)
 	if !isWrite {

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -84,10 +85,11 @@ type problem struct {
 	stockLevel                   *region.StockLevel // remaining stock, reported when a purchase fails
 	batchLineNumber              int                // rejected line of an atomic batch, counted from 1
 	batchLineOrErasureID         string
-	pinnedPrefix, homeRegion     string  // for a key pinned to another region: the pinned prefix, and that region
-	currentText                  *string // current text, reported when an edit's base version is too old
-	currentValue                 string  // JSON of a record that If-Match has found changed
-	indexStatus                  []byte  // JSON of the progress of an index that is being built
+	pinnedPrefix, homeRegion     string   // for a key pinned to another region: the pinned prefix, and that region
+	currentText                  *string  // current text, reported when an edit's base version is too old
+	currentValue                 string   // JSON of a record that If-Match has found changed
+	indexStatus                  []byte   // JSON of the progress of an index that is being built
+	unreachableRegions           []string // regions whose entries or acknowledgements cannot arrive at present
 	currentETag                  region.ETag
 }
 
@@ -95,6 +97,14 @@ func (p *problem) Error() string { return p.detail }
 
 // asProblem maps err to an error response. An unrecognized error during a write is reported as an unknown outcome.
 func (c *httpCall) asProblem(err error) *problem {
+	p := c.problemForError(err)
+	if e, ok := errors.AsType[*region.UnreachableError](err); ok {
+		p.unreachableRegions = e.Regions
+	}
+	return p
+}
+
+func (c *httpCall) problemForError(err error) *problem {
 	if p, ok := errors.AsType[*problem](err); ok {
 		return p
 	}
@@ -222,6 +232,10 @@ func (c *httpCall) appendProblem(b []byte, p *problem) []byte {
 		if m.value != "" {
 			b = appendJSONString(append(append(append(b, `,"`...), m.name...), `":`...), m.value)
 		}
+	}
+	if p.unreachableRegions != nil {
+		names, _ := json.Marshal(p.unreachableRegions) // Strings always encode.
+		b = append(append(b, `,"unreachable":`...), names...)
 	}
 	if p.stockLevel != nil {
 		b = appendStockLevel(b, *p.stockLevel)

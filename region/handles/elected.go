@@ -93,8 +93,8 @@ func (l electedOwnerPolicy) waitDurable(ctx context.Context, p region.Position, 
 
 // waitStoredByAllPeers waits until all peers store an entry, if the client has asked for that.
 func (l electedOwnerPolicy) waitStoredByAllPeers(ctx context.Context, p region.Position, peers AckOptions) error {
-	if !peers.AllPeers || p.Seq == 0 {
+	if !peers.AllPeers || p.Seq == 0 || peers.WaitsForUnreachable && l.deps.Positions.WaitStored(ctx, p.Vector(), true) == nil {
 		return nil
 	}
-	return l.deps.Positions.WaitStored(ctx, p.Vector(), true)
+	return l.deps.Positions.WaitStoredOrUnreachable(ctx, p.Vector(), true)
 }

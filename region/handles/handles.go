@@ -48,6 +48,8 @@ type Positions interface {
 	// WaitStored waits until one registered peer stores the entries up to the vector v or, if all is true, until every
 	// registered peer does.
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
+	// WaitStoredOrUnreachable also ends once only unreachable peers are missing.
+	WaitStoredOrUnreachable(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitStoredWithSameTopology is like WaitStored, but counts only peers that have the same topology.yaml, and so agree on who
 	// owns each handle.
 	WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error
@@ -158,6 +160,8 @@ func (h *Handles) Close() { h.client.CloseIdleConnections() }
 type AckOptions struct {
 	AllPeers bool          // whether to wait for every registered peer, instead of only as many as durability requires
 	Timeout  time.Duration // timeout for the peers' acknowledgements
+	// WaitsForUnreachable makes AllPeers wait until the timeout, even if only unreachable peers are missing.
+	WaitsForUnreachable bool
 }
 
 // ClaimOrRelease executes the claim or release w on a handle that this region owns. The result's Value is who holds the

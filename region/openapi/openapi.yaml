@@ -2753,6 +2753,7 @@ components:
       in: header
       description: |
         With `wait=N`, how many seconds each wait may take, at most 30. The default is 1 for a version vector and 2 for an acknowledgement or for a transfer of stock.
+        Without it, a region does not wait for the writes or acknowledgements of unreachable regions. `vector-wait=N` shortens only the wait for a version vector.
         With `return=minimal`, a write returns 204 without a body. Handles and batches ignore that.
       schema: {type: string, examples: [wait=5, return=minimal]}
     TraceParent:
@@ -3576,6 +3577,7 @@ components:
         owner: {$ref: '#/components/schemas/Region', description: 'The region that owns the handle, or that releases stock.'}
         claimant: {type: string, description: Who holds the handle.}
         region: {$ref: '#/components/schemas/Region', description: 'The region for whose batch the handle is reserved, or that has the rest of a stock.'}
+        unreachable: {type: array, minItems: 1, items: {$ref: '#/components/schemas/Region'}, description: The unreachable regions whose writes or acknowledgements the request needs.}
         left: {$ref: '#/components/schemas/Left'}
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}

@@ -26,4 +26,5 @@
 //
 // A peer that has sent no report for 5 s is unreachable: readiness does not wait for it, but log retention still
 // honours its last report. Reports may be lost, repeated or reordered. Within an epoch, positions only rise.
+// Requests stop waiting for a peer sooner, if no region hears from it (detector.go).
 package position

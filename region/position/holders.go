@@ -19,7 +19,7 @@ type RelayRequest struct {
 //
 //   - logs of earlier epochs
 //   - logs whose origin has already deleted the next entry
-//   - logs whose origin has not reported for relayAfter, unless relayAfter is zero
+//   - logs whose origin has not reported for relayAfter, or is unreachable while a request waits, unless relayAfter is zero
 func (v View) LogsToRelay(relayAfter time.Duration) []RelayRequest {
 	if v.local == nil {
 		return nil
@@ -89,7 +89,7 @@ func (v View) needsRelay(log crdt.Origin, nextSeq uint64, relayAfter time.Durati
 	switch {
 	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
-	case relayAfter > 0 && (v.sinceReport(p) >= relayAfter || v.positionsToRelayUrgently[log] >= nextSeq && v.sinceReport(p) >= FailoverTimeout):
+	case relayAfter > 0 && (p.liveness.relayEarly || v.sinceReport(p) >= relayAfter || v.positionsToRelayUrgently[log] >= nextSeq && v.sinceReport(p) >= FailoverTimeout):
 		return true
 	case p.lastSeen.IsZero():
 		return false

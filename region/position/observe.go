@@ -42,6 +42,7 @@ func (t *Tracker) ObserveReport(r region.Report) {
 		p.stored, p.applied, p.acknowledgedSeq, p.stability = lastEpochAsVector(p.name, p.stored), crdt.Vector{}, 0, causalStability{}
 	}
 	p.recordReport(r)
+	t.recordContact(p)
 	t.learnPins(r.Pins, p.name)
 	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.regionClockNow) { // A send time in the future means that this region's clock was set back.
 		p.lastReportCreatedAfter = v.monotonicNow.Add(sent.Sub(v.regionClockNow))

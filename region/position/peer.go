@@ -44,6 +44,7 @@ type peer struct {
 	// no harm. They are reset when the peer restarts or loses entries.
 	stored      crdt.Vector
 	applied     crdt.Vector
+	liveness    liveness
 	lag         peerLag
 	stability   causalStability
 	clock       peerClock

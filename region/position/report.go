@@ -29,13 +29,14 @@ const (
 
 // PublishReports publishes this region's report every second until ctx is cancelled. It publishes at once if a peer waits for
 // an acknowledgement, and reportDelay after any other change of positions. A report that cannot be sent is not retried,
-// because the next one replaces it.
+// because the next one replaces it. It also runs the failure detector.
 func (t *Tracker) PublishReports(ctx context.Context, to ReportPublisher) error {
 	var last, latest *LocalState // the state that was last reported, and the newest state
 	var since time.Time          // when the newest state was first seen
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
+		nextDetection := t.detectFailures()
 		changed, local, owes := t.changed, t.local, t.reportNow || t.lockedView().owesAcknowledgement()
 		t.mu.Unlock()
 		if local != latest {
@@ -54,7 +55,7 @@ func (t *Tracker) PublishReports(ctx context.Context, to ReportPublisher) error 
 			select {
 			case <-ctx.Done():
 			case <-changed:
-			case <-time.After(wait):
+			case <-time.After(min(wait, nextDetection)):
 			}
 			continue
 		}
@@ -124,7 +125,7 @@ func (t *Tracker) buildReport() region.Report {
 // omits the peer's process ID and round, so that the peer does not take the reported positions as final.
 func (t *Tracker) buildReportEcho(p *peer, now time.Time) region.ReportEcho {
 	e := region.ReportEcho{SentAt: p.lastReport.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), PreviousEpoch: p.epochBeforeRestart, LeadershipProbe: p.lastReport.LeadershipProbe}
-	p.lastEchoedProbeID = e.LeadershipProbe
+	p.lastEchoedProbeID, e.Silent = e.LeadershipProbe, p.liveness.silent
 	if v := p.lastReport.Vote; v == nil || p.highestPromisedBallot.Compare(v.Promised) > 0 {
 		e.Promised = p.highestPromisedBallot
 	}

@@ -13,6 +13,14 @@ import (
 // WaitApplied waits until the region has applied the version vector v. It returns ctx's error if ctx ends first. It
 // does not wait for entries that were lost with the region that wrote them.
 func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
+	return t.waitApplied(ctx, v, neverGiveUp)
+}
+
+func neverGiveUp(View) bool    { return false }
+func anyPeer(View, *peer) bool { return true }
+
+// waitApplied also returns nil once giveUp, which is called with t locked, returns true. So does waitStored.
+func (t *Tracker) waitApplied(ctx context.Context, v crdt.Vector, giveUp func(View) bool) error {
 	since, wait := time.Now(), t.wait
 	if t.View().mayReferToUnreportedEpoch(v, since) {
 		wait = t.probePeersUntil
@@ -23,7 +31,7 @@ func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 		}
 		t.recordVectorWait()
 		view := t.lockedView()
-		return t.local.Applied.Covers(view.WithoutLostEntries(v)) && !view.mayReferToUnreportedEpoch(v, since)
+		return t.local.Applied.Covers(view.WithoutLostEntries(v)) && !view.mayReferToUnreportedEpoch(v, since) || giveUp(view)
 	})
 }
 
@@ -57,16 +65,16 @@ func (t *Tracker) WaitLogEnded(ctx context.Context, log crdt.Origin) error {
 // registered peer. If all peers are de-registered, it keeps waiting until one is registered again. It returns ctx's
 // error if ctx ends first.
 func (t *Tracker) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
-	return t.waitStored(ctx, v, all, func(View, *peer) bool { return true })
+	return t.waitStored(ctx, v, all, anyPeer, neverGiveUp)
 }
 
 // WaitStoredWithSameTopology is like WaitStored, but does not count peers with a different topology.yaml. It is used for claims and
 // releases of handles, because such peers may disagree about a handle's owner.
 func (t *Tracker) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error {
-	return t.waitStored(ctx, v, all, View.sameTopology)
+	return t.waitStored(ctx, v, all, View.sameTopology, neverGiveUp)
 }
 
-func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, peerQualifies func(View, *peer) bool) error {
+func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, peerQualifies func(View, *peer) bool, giveUp func(View) bool) error {
 	wait := t.probePeersUntil
 	if t.View().peersAckImmediately(v) {
 		wait = t.wait
@@ -81,7 +89,7 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, peerQ
 				}
 			}
 		}
-		return len(t.peers) == 0 || have > 0 && (!all || have == registered)
+		return len(t.peers) == 0 || have > 0 && (!all || have == registered) || giveUp(view)
 	})
 }
 

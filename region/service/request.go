@@ -28,6 +28,8 @@ type Options struct {
 	Ack       Ack
 
 	MinVectorTimeout, AckTimeout time.Duration
+	// WaitsForUnreachable makes both waits last until their timeouts, even if the regions that they need are unreachable.
+	WaitsForUnreachable bool
 }
 
 // MaxWait returns the total time that the request may wait for replication: first for MinVector, and then for Ack.
@@ -40,7 +42,7 @@ func (o *Options) MaxWait() time.Duration {
 
 // HandleAck returns the acknowledgement that a request for a handle waits for.
 func (o *Options) HandleAck() handles.AckOptions {
-	return handles.AckOptions{AllPeers: o.Ack == AckAll, Timeout: o.AckTimeout}
+	return handles.AckOptions{AllPeers: o.Ack == AckAll, Timeout: o.AckTimeout, WaitsForUnreachable: o.WaitsForUnreachable}
 }
 
 // Request is one request in progress. It is not safe for concurrent use.
@@ -62,7 +64,10 @@ func (e *NotReadyError) Error() string { return e.Reason }
 type BehindError struct {
 	Applied       crdt.Vector
 	UnknownRegion string // a region in the vector that does not exist, or ""
+	cause         error  // may be a *region.UnreachableError
 }
+
+func (e *BehindError) Unwrap() error { return e.cause }
 
 func (e *BehindError) Error() string { return "the region has applied only " + e.Applied.String() }
 
@@ -106,10 +111,14 @@ func (r *Request) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.MinVectorTimeout)
 	defer cancel()
-	if r.s.Positions.WaitApplied(ctx, v) == nil {
+	if r.WaitsForUnreachable && r.s.Positions.WaitApplied(ctx, v) == nil {
 		return nil
 	}
-	behind := &BehindError{Applied: r.s.Positions.Vector()}
+	err := r.s.Positions.WaitAppliedOrUnreachable(ctx, v)
+	if err == nil {
+		return nil
+	}
+	behind := &BehindError{Applied: r.s.Positions.Vector(), cause: err}
 	for _, log := range v.Origins() {
 		if v[log] > 0 && !r.s.Positions.RegionExists(log.Region) {
 			behind.UnknownRegion = cmp.Or(behind.UnknownRegion, log.Region)

@@ -63,6 +63,9 @@ type ReplicationProgress interface {
 	ShortenVector(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
+	// These two waits also end with a *region.UnreachableError, even if ctx has ended before.
+	WaitAppliedOrUnreachable(ctx context.Context, v crdt.Vector) error
+	WaitStoredOrUnreachable(ctx context.Context, v crdt.Vector, all bool) error
 	// BeginSet and EndSet enclose writes that set counters and stock; see position.Tracker.BeginSet.
 	BeginSet(ctx context.Context) (blockingPeer string)
 	EndSet(inDoubt bool)

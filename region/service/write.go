@@ -99,13 +99,17 @@ func (r *Request) waitForPeers(ctx context.Context, results []region.Result, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.AckTimeout)
 	defer cancel()
+	if r.WaitsForUnreachable && r.s.Positions.WaitStored(ctx, entries, r.Ack == AckAll) == nil {
+		return nil
+	}
+	err := r.s.Positions.WaitStoredOrUnreachable(ctx, entries, r.Ack == AckAll)
 	switch {
-	case r.s.Positions.WaitStored(ctx, entries, r.Ack == AckAll) == nil:
+	case err == nil:
 		return nil
 	case r.checkRollback() != nil:
 		return ErrMayBeLost
 	}
-	return ErrNotAcknowledged
+	return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 }
 
 // Atomic commits the writes of all lines in one log entry, or none of them (I15). If one line is the cause, the error is a

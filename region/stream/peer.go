@@ -30,6 +30,8 @@ type PeerConfig struct {
 	Trust           *trust.Trust // TLS configuration; may be nil
 	// OnReport receives the peer's status reports one at a time. If the callback falls behind, reports are dropped.
 	OnReport func(region.Report)
+	// OnLink, if set, is called when the connection is established or lost. It must not call the Peer.
+	OnLink func(peer string, up bool)
 	// ConfirmInstanceID returns nil if the peer confirms that instance is its process ID. It is needed in a shared NATS
 	// cluster, where another deployment may publish on the peer's subjects. If it is nil, every status report is
 	// trusted.
@@ -85,6 +87,9 @@ var ErrPeerStreamMissing = errors.New("the peer's stream is missing")
 // Dial returns a Peer that connects in the background. Use Peer.LinkUp to wait for the connection.
 func Dial(cfg PeerConfig) (*Peer, error) {
 	cfg.Logger = cfg.Logger.With("peer", cfg.PeerRegion)
+	if cfg.OnLink == nil {
+		cfg.OnLink = func(string, bool) {}
+	}
 	p := &Peer{cfg: cfg, names: natsNames{cfg.Namespace, cfg.PeerRegion}, closed: make(chan struct{}), linkUp: make(chan struct{})}
 	p.verifier = publisherVerifier{logger: cfg.Logger, firstReportArrived: make(chan struct{})}
 	if cfg.ConfirmInstanceID != nil {
@@ -129,6 +134,7 @@ func (p *Peer) onConnect() {
 	}
 	p.linkCtx, p.cancelLink = context.WithCancel(context.Background())
 	close(p.linkUp)
+	p.cfg.OnLink(p.cfg.PeerRegion, true)
 	p.cfg.Logger.Info("link is up")
 }
 
@@ -140,6 +146,7 @@ func (p *Peer) onDisconnect(err error) {
 	}
 	p.cancelLink()
 	p.cancelLink, p.linkUp = nil, make(chan struct{})
+	p.cfg.OnLink(p.cfg.PeerRegion, false)
 	p.cfg.Logger.Info("link is down", "address", p.cfg.Address, "err", err)
 }
 

@@ -37,6 +37,16 @@ func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error 
 	})
 }
 
+// WaitAppliedOrUnreachable is equivalent to WaitApplied.
+func (r *Region) WaitAppliedOrUnreachable(ctx context.Context, v crdt.Vector) error {
+	return r.WaitApplied(ctx, v)
+}
+
+// WaitStoredOrUnreachable is equivalent to WaitStored.
+func (r *Region) WaitStoredOrUnreachable(ctx context.Context, v crdt.Vector, all bool) error {
+	return r.WaitStored(ctx, v, all)
+}
+
 // WaitStoredWithSameTopology is equivalent to WaitStored.
 func (r *Region) WaitStoredWithSameTopology(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.WaitStored(ctx, v, all)
