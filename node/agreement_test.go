@@ -177,8 +177,8 @@ func (w secureWorld) agreesOnSets(t *testing.T, random *rand.Rand, role trust.Ro
 		for _, address := range []string{w.region, w.router} {
 			want := http.StatusOK
 			switch {
-			case role == trust.RoleReader, role < trust.RoleOperator && !escaped && (!atomic || address == w.router):
-				want = http.StatusForbidden // A router checks the role first, and a region the kind of batch.
+			case role == trust.RoleReader, role < trust.RoleOperator && !escaped:
+				want = http.StatusForbidden
 			case escaped, atomic:
 				want = http.StatusUnprocessableEntity
 			}

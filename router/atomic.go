@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"maps"
 	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
@@ -25,24 +22,12 @@ const (
 
 // parseAtomicity parses the query of a request for /batch.
 func parseAtomicity(uri []byte) atomicity {
-	_, raw, found := bytes.Cut(uri, []byte("?"))
-	if !found {
-		return nonAtomicBatch
-	}
-	query, err := url.ParseQuery(string(raw))
-	if err != nil {
+	_, query, _ := bytes.Cut(uri, []byte("?"))
+	switch atomic, err := contract.ParseAtomic(string(query)); {
+	case err != nil:
 		return malformedAtomicity
-	}
-	for name, values := range query {
-		if strings.EqualFold(name, "atomic") && (name != "atomic" || len(values) > 1) {
-			return malformedAtomicity
-		}
-	}
-	switch on, err := strconv.ParseBool(query.Get("atomic")); {
-	case on:
+	case atomic:
 		return atomicBatch
-	case err != nil && query.Has("atomic"):
-		return malformedAtomicity
 	}
 	return nonAtomicBatch
 }

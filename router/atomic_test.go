@@ -32,8 +32,8 @@ func TestAtomic_AnOlderRegionIsSentNone(t *testing.T) {
 	s.servedBy(s.send(newWrites()[0]), "us") // the connection has reported its format
 	for query, want := range map[string]string{
 		"atomic=true": "eu", "atomic=1": "eu", "atomic=T": "eu", "a=b&%61tomic=%54RUE": "eu",
-		"atomic=false&atomic=true": "eu", "atomic=yes": "eu", "atomic": "eu", "atomic=true;": "eu", "Atomic=true": "eu",
-		"atomic=false": "us", "atomic=0": "us", "a=atomic": "us", "": "us",
+		"atomic=false&atomic=true": "eu", "atomic=yes": "eu", "atomic": "eu", "atomic=true;": "eu", "Atomic=true": "eu", "a=atomic": "eu",
+		"atomic=false": "us", "atomic=0": "us", "a=b": "us", "": "us",
 	} {
 		if got := s.do("POST", "/batch?"+query, plainLine); got.header.Get("X-Served-By") != want {
 			t.Errorf("%s: %d from %q, want %s", query, got.status, got.header.Get("X-Served-By"), want)

@@ -1,28 +1,13 @@
 package api
 
 import (
-	"bytes"
 	"errors"
 	"net/http"
 	"slices"
-	"strconv"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/service"
 )
-
-// isAtomicBatch reports whether the batch request has ?atomic=true.
-func (c *httpCall) isAtomicBatch() (bool, error) {
-	if !bytes.Contains(bytes.ToLower(c.req.URI().QueryString()), []byte("atomic")) && !c.req.QueryArgs().Has("atomic") {
-		return false, nil
-	}
-	values := c.req.QueryArgs().PeekMulti("atomic")
-	atomic, err := strconv.ParseBool(joinWithCommas(values))
-	if err != nil { // Ignoring a misspelled parameter would silently lose atomicity.
-		return false, problemMalformed.withDetail("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
-	}
-	return atomic, nil
-}
 
 // serveAtomic commits all writes of the batch in one log entry, or rejects them all (I15).
 func (b *batchRequest) serveAtomic() error {
@@ -33,11 +18,10 @@ func (b *batchRequest) serveAtomic() error {
 	if b.parseNextChunk(region.MaxBatchWrites); len(b.unparsedBody) > 0 {
 		return problemTooLarge.withDetail("Send at most %d lines in an atomic batch.", region.MaxBatchWrites)
 	}
-	ignoresCondition := !slices.ContainsFunc(b.chunkLines, func(l service.Line) bool {
-		return l.Err != nil || l.Write.Op.SetsValue() || l.Write.Class().Deletable()
-	})
-	if ignoresCondition && b.options.Condition.IsSet() {
-		return problemMalformed.withDetail("Leave out If-Match and If-None-Match: they do not apply to handles and stock, and the batch has no other line.")
+	if !slices.ContainsFunc(b.chunkLines, func(l service.Line) bool {
+		return l.Err != nil || l.Write.Op.SetsValue() || b.checkHeaderCondition(&l) == nil
+	}) {
+		return b.checkHeaderCondition(&b.chunkLines[0]) // No line would use the condition.
 	}
 	b.setIdempotencyHashFor("POST /batch?atomic=true")
 	result, err := b.request.Atomic(b.ctx, b.chunkLines, b.options.idempotency)

@@ -26,7 +26,7 @@ const (
 // postBatch serves POST /batch, with one NDJSON result line per request line. The whole body has already been read:
 // many clients send everything before they read, and would deadlock with a server that responded earlier.
 func (c *httpCall) postBatch() error {
-	atomic, err := c.isAtomicBatch()
+	atomic, err := contract.ParseAtomic(c.rawQuery())
 	if err := cmp.Or(err, c.checkBatchLineCount()); err != nil {
 		return err
 	}
@@ -191,14 +191,14 @@ func (b *batchRequest) releaseCommitSlot() {
 
 // parseLine parses and validates one line of the batch.
 func (b *batchRequest) parseLine(raw []byte) (l service.Line) {
-	switch l.ID, l.Write, l.Err = contract.ParseWrite(&b.compactBody, raw, &b.options.RecordOptions); {
-	case l.Err != nil, b.atomic: // An atomic batch has one idempotency key, and not one for each line.
-	case b.options.Condition.IsSet() && !l.Write.Class().Deletable():
-		l.Err = problemMalformed.withDetail(`Leave out If-Match and If-None-Match, which do not apply to handles and stock, and send "if_match" or "if_none_match" in the lines that need them.`)
-	default:
-		l.Write.Idempotency = b.lineIdempotency(l.ID, raw, &l.Write)
+	if l.ID, l.Write, l.Err = contract.ParseWrite(&b.compactBody, raw, &b.options.RecordOptions); l.Err == nil && !b.atomic {
+		l.Err, l.Write.Idempotency = b.checkHeaderCondition(&l), b.lineIdempotency(l.ID, raw, &l.Write) // An atomic batch has both as a whole.
 	}
 	return l
+}
+
+func (b *batchRequest) checkHeaderCondition(l *service.Line) error {
+	return (&contract.RecordOptions{Condition: b.options.Condition}).CheckClass(l.Write.Class())
 }
 
 // lineIdempotency derives the idempotency key of one batch line from the batch's key and the line's ID. The ID defaults

@@ -76,10 +76,7 @@ func (c *httpCall) parseRecordHeaders() (err error) {
 			return err
 		}
 	}
-	if c.route.RunsInOwnerRegion() && c.options.HasExpiryOrCondition() {
-		return problemMalformed.withDetail("Leave out X-Expires, If-Match and If-None-Match: only a free handle can be claimed, and it is held until its claimant releases it.")
-	}
-	return nil
+	return c.options.CheckClass(c.route.Class)
 }
 
 // joinWithCommas joins the values of a repeated header or parameter with commas.

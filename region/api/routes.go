@@ -64,7 +64,7 @@ func (a *API) handlers() map[string]func(*httpCall) error {
 func (a *API) buildEndpoints() map[*contract.Route]*endpoint {
 	endpoints, handlers := map[*contract.Route]*endpoint{}, a.handlers()
 	ofRecords := map[contract.Kind]func(*httpCall) error{contract.Read: (*httpCall).getRecord, contract.List: (*httpCall).listRecords, contract.Write: (*httpCall).writeRecord}
-	for _, r := range contract.Routes() {
+	for r := range contract.Routes() {
 		handler := handlers[r.Method+" "+r.Pattern]
 		if handler == nil && r.Class != 0 {
 			handler = ofRecords[r.Kind]
@@ -79,7 +79,7 @@ func (a *API) buildEndpoints() map[*contract.Route]*endpoint {
 // allowHeader lists the methods of a path pattern.
 func allowHeader(pattern string) string {
 	var methods []string
-	for _, r := range contract.Routes() {
+	for r := range contract.Routes() {
 		if r.Pattern == pattern {
 			methods = append(methods, strings.Replace(r.Method, "GET", "GET, HEAD", 1))
 		}

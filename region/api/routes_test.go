@@ -9,7 +9,7 @@ import (
 func TestHandlers_AreThoseOfTheTable(t *testing.T) {
 	a := New(Config{}, Backends{})
 	unused := a.handlers()
-	for _, r := range contract.Routes() {
+	for r := range contract.Routes() {
 		if served := a.endpoints[r] != nil; served == (r.Routing == contract.RouterOnly) {
 			t.Errorf("%s %s has a handler: %t", r.Method, r.Pattern, served)
 		}

@@ -42,7 +42,7 @@ func appendStockLevel(b []byte, l region.StockLevel) []byte {
 // releaseFrozenStock puts blocked inventory back on sale. For each key, only one region may do so.
 func (c *httpCall) releaseFrozenStock() error {
 	w, err := contract.ParseStockRelease(&c.compactBody, c.body)
-	if err = cmp.Or(c.api.service.CheckReleaser(region.ReleaseFrozenStock, c.key), c.prepareOperation(region.ReleaseFrozenStock), err); err == nil {
+	if err = cmp.Or(c.api.service.CheckReleaser(region.ReleaseFrozenStock, c.key), c.options.CheckClass(region.Stock), err); err == nil {
 		err = c.commitAndRespond(w)
 	}
 	if other, ok := errors.AsType[*service.ReleaserError](err); ok {

@@ -33,8 +33,6 @@ func (c *httpCall) writeRecord() error {
 // prepareOperation refuses the parts of a request that op would silently ignore, and reads an expiry from the body.
 func (c *httpCall) prepareOperation(op region.Op) error {
 	switch {
-	case op.Class() == region.Stock && c.options.HasExpiryOrCondition():
-		return problemMalformed.withDetail("Leave out X-Expires, If-Match and If-None-Match: a stock does not expire, and takes no condition.")
 	case op == region.SetExpiry && c.hasBody():
 		return c.options.ParseExpiryBody(&c.compactBody, c.body)
 	case op == region.DeleteRecord && c.hasBody():

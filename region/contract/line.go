@@ -145,10 +145,7 @@ func parseLineOptions(w *region.Write, defaults *RecordOptions, expires, ifMatch
 		err = cmp.Or(err, own.Condition.Parse(string(unquote(ifNoneMatch)), true))
 	}
 	if !w.Class().Deletable() {
-		if own.HasExpiryOrCondition() {
-			return Malformed.WithDetail(`Leave out "expires", "if_match" and "if_none_match": a handle is held until its claimant releases it, and a stock does not expire.`)
-		}
-		return err
+		return cmp.Or(own.CheckClass(w.Class()), err)
 	}
 	if w.Op != region.DeleteRecord {
 		own.Expiry = cmp.Or(own.Expiry, defaults.Expiry)

@@ -52,7 +52,7 @@ func wantSameNames(t *testing.T, described, declared map[string][]string) {
 
 func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	d, described, declared := readDescription(t), map[string][]string{}, map[string][]string{}
-	for _, r := range Routes() {
+	for r := range Routes() {
 		declared[r.Method+" "+r.Pattern] = r.Parameters
 		if got, _ := Match(r.Method, r.Pattern); got != r || strings.Contains(r.Pattern, "{key}") != (r.Keys == InPath) {
 			t.Errorf("%s %s matches %s %s, and has its keys in place %d", r.Method, r.Pattern, got.Method, got.Pattern, r.Keys)
@@ -108,7 +108,7 @@ func TestOperations_AreThoseOfTheDescription(t *testing.T) {
 func TestClasses_HaveRoutes(t *testing.T) {
 	for _, class := range region.Classes() {
 		for _, kind := range []Kind{Read, List, Write} {
-			if !slices.ContainsFunc(Routes(), func(r *Route) bool { return r.Class == class && r.Kind == kind }) {
+			if !slices.ContainsFunc(allRoutes, func(r *Route) bool { return r.Class == class && r.Kind == kind }) {
 				t.Errorf("%s has no route of kind %d", class, kind)
 			}
 		}

@@ -18,6 +18,14 @@ type RecordOptions struct {
 // HasExpiryOrCondition reports whether any option is set.
 func (o *RecordOptions) HasExpiryOrCondition() bool { return o.Expiry.IsSet() || o.Condition.IsSet() }
 
+// CheckClass refuses any option for a class that has none.
+func (o *RecordOptions) CheckClass(class region.Class) error {
+	if (class == region.Handle || class == region.Stock) && o.HasExpiryOrCondition() {
+		return Malformed.WithDetail(`Leave out X-Expires, If-Match and If-None-Match, or "expires", "if_match" and "if_none_match": a %s does not expire, and takes no condition.`, class)
+	}
+	return nil
+}
+
 // CopyTo copies the options to w, without checking them.
 func (o *RecordOptions) CopyTo(w *region.Write) {
 	w.Expires, w.ExpiresAfter = o.Expiry.at, o.Expiry.after

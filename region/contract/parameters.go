@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -51,6 +52,25 @@ func (r *Route) CheckQuery(uri string, isWrite bool) error {
 		}
 	}
 	return nil
+}
+
+// ParseAtomic reports whether the query of a batch has atomic=true. It refuses a query that only resembles that, because
+// ignoring it would silently lose atomicity.
+func ParseAtomic(query string) (atomic bool, err error) {
+	query, _, _ = strings.Cut(query, "#")
+	found, invalid := false, strings.Contains(strings.ToLower(query), "atomic")
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		if name, _ = url.QueryUnescape(name); strings.EqualFold(name, "atomic") {
+			value, _ = url.QueryUnescape(value) // The result is empty after an error.
+			atomic, err = strconv.ParseBool(value)
+			found, invalid = true, found || name != "atomic" || err != nil
+		}
+	}
+	if invalid {
+		return false, Malformed.WithDetail("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
+	}
+	return atomic, nil
 }
 
 // isMonitoringParameter reports whether name is a query parameter with which monitoring tools tag their requests. It

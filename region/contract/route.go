@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -113,8 +114,8 @@ func (r *Route) HasLines() bool { return r.Keys == InBatchLines || r.Keys == InR
 // RunsInOwnerRegion reports whether the request is served by the region that owns its handle (unique name).
 func (r *Route) RunsInOwnerRegion() bool { return r.Class == region.Handle && r.Kind != List }
 
-// Routes returns all routes of the table.
-func Routes() []*Route { return allRoutes }
+// Routes yields all routes of the table.
+func Routes() iter.Seq[*Route] { return slices.Values(allRoutes) }
 
 var allRoutes, regionRoutesByPath = indexRoutes()
 

@@ -22,7 +22,7 @@ func TestOperations_AreServedAsDeclared(t *testing.T) {
 }
 
 func TestMatch_FindsKeysWithSlashes(t *testing.T) {
-	for _, want := range Routes() {
+	for want := range Routes() {
 		if want.Class == 0 || !strings.Contains(want.Pattern, "{key}") {
 			continue
 		}

@@ -121,7 +121,7 @@ func (r *Request) Atomic(ctx context.Context, lines []Line, once region.Idempote
 		if w.Op.SetsValue() {
 			err = contract.Unprocessable.WithDetail("Send counter.set and stock.set in a batch that is not atomic.")
 		}
-		if err = cmp.Or(err, contract.CheckKey(w.Key), contract.CheckRole(r.Role, w.Op)); err != nil {
+		if err = cmp.Or(contract.CheckRole(r.Role, w.Op), err, contract.CheckKey(w.Key)); err != nil { // The role comes first, as in a router.
 			return region.Result{}, &region.BatchLineError{Line: i, Err: err}
 		}
 		all.BatchWrites[i], size = *w, size+minEncodedSize(w)
