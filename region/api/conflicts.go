@@ -2,7 +2,6 @@ package api
 
 import (
 	"cmp"
-	"encoding/json"
 	"math"
 	"net/url"
 	"strconv"
@@ -80,70 +79,12 @@ func (c *httpCall) restoreConflict() error {
 		return err
 	}
 	c.key = lost.Key
-	return c.reapplyLostWrite(lost)
-}
-
-// reapplyLostWrite submits the losing write of a conflict as a new write. A text is appended to the current one, and a
-// counter or set is added to it.
-func (c *httpCall) reapplyLostWrite(lost region.Conflict) error {
-	if lost.Reason == region.ReasonExpiredTruncated && len(lost.Loser.Value) == len("{}") {
-		return problemUnprocessable.withDetail("Write the record again from a backup: this conflict holds none of its tags or fields.")
-	}
-	switch region.ClassNamed(lost.Class) {
-	case region.Profile:
-		return c.commitAndRespond(region.Write{Op: region.PutProfile, Value: string(lost.Loser.Value)})
-	case region.Prefs:
-		return c.commitAndRespond(region.Write{Op: region.PatchPrefs, Fields: contract.FieldsOfLosingWrite(lost)})
-	case region.Counter:
-		return c.restoreCounter(string(lost.Loser.Value))
-	case region.Tags:
-		return c.restoreTags(lost.Loser.Value)
-	case region.Text:
-		return c.restoreText(lost.Loser.Value)
-	}
-	return problemUnprocessable.withDetail("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
-}
-
-func (c *httpCall) restoreCounter(value string) error {
-	amount, err := strconv.ParseInt(value, 10, 64)
-	if err != nil {
-		return problemUnprocessable.withDetail("The value is too large for one increment: read it from GET /conflicts, and add it in parts.")
-	}
-	if amount == 0 {
+	w, err := c.api.service.RestoringWrite(lost, &c.options.RecordOptions)
+	switch {
+	case err != nil:
+		return err
+	case w.Op == region.IncrCounter && w.Amount == 0:
 		return c.request.View(c.ctx, func() error { return c.respondRecord(region.Counter) })
-	}
-	return c.commitAndRespond(region.Write{Op: region.IncrCounter, Amount: amount})
-}
-
-// restoreTags adds the tags of a JSON array in one atomic batch. The request's condition is checked before the first.
-func (c *httpCall) restoreTags(array []byte) error {
-	var tags []string
-	if err := json.Unmarshal(array, &tags); err != nil {
-		return err
-	}
-	batch := region.Write{Op: region.AtomicBatch}
-	for _, tag := range tags {
-		add := region.Write{Op: region.AddTag, Key: c.key, Member: tag}
-		if err := c.options.ApplyTo(&add); err != nil {
-			return err
-		}
-		batch.BatchWrites = append(batch.BatchWrites, add)
-		if c.options.Condition = (contract.Condition{}); !add.Expires.Passed(c.api.Positions.WorldClock()) { // The set keeps the expiry of its first tag.
-			c.options.Expiry = contract.Expiry{}
-		}
-	}
-	c.options.RecordOptions = contract.RecordOptions{}
-	return c.commitAndRespond(batch)
-}
-
-// restoreText appends chars, a JSON string, to the text.
-func (c *httpCall) restoreText(chars []byte) error {
-	if len(chars) > region.MaxTextEditBytes {
-		return problemTooLarge.withDetail("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
-	}
-	w := region.Write{Op: region.SpliceText, Text: region.TextArgs{Offset: region.EndOfText}}
-	if err := json.Unmarshal(chars, &w.Value); err != nil {
-		return err
 	}
 	return c.commitAndRespond(w)
 }

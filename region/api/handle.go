@@ -8,7 +8,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/handles"
@@ -18,11 +17,11 @@ func (c *httpCall) getHandle(query url.Values) error {
 	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
 		return c.request.View(c.ctx, func() error {
-			if err := c.useStoredHandleSpelling(c.key); err != nil {
-				return err
-			}
-			held, err := c.api.Handles.ReadLocal(c.ctx, c.key)
-			return c.respondWithHandleResult(&region.Write{}, held, err)
+			return c.request.WithHandleName(c.ctx, c.key, false, func(name string) error {
+				c.key = name
+				held, err := c.api.Handles.ReadLocal(c.ctx, name)
+				return c.respondWithHandleResult(&region.Write{}, held, err)
+			})
 		})
 	case "", "strong":
 		return c.serveInOwnerRegion(region.Write{})
@@ -51,56 +50,34 @@ func (c *httpCall) deleteHandle(query url.Values) error {
 }
 
 // serveInOwnerRegion commits w, or reads the handle (unique name) if w is zero, if this region owns it. Otherwise it
-// forwards the request to the owning region. It retries while ownership is changing.
+// forwards the request to the owning region. A request is forwarded a second time only if its sender asked for a relay.
 func (c *httpCall) serveInOwnerRegion(w region.Write) error {
 	forwarded := c.isForwarded()
-	for asked := c.key; ; {
-		err := c.useStoredHandleSpelling(asked)
-		if err == nil {
-			err = c.serveOrForward(forwarded, w)
+	isRelay := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
+	return c.request.WithHandleName(c.ctx, c.key, !forwarded, func(name string) error {
+		if name != c.key {
+			c.respellHandle(name)
 		}
-		if err == nil || forwarded || !c.api.Handles.WaitToRetry(c.ctx, err, c.startedAt) {
-			return err
+		if (!forwarded || isRelay) && !c.api.Handles.Owns(name) {
+			return c.forwardToOwner(isRelay)
 		}
-	}
+		w.Key, w.Idempotency = name, c.options.idempotency
+		result, err := c.request.OwnedHandle(c.ctx, w)
+		if at := result.Position; forwarded && at.Seq > 0 {
+			c.req.Response.Header.Set(handles.PositionHeader, at.Vector().String())
+		}
+		return c.respondWithHandleResult(&w, result, err)
+	})
 }
 
-// useStoredHandleSpelling replaces the unique name in the request by its stored Unicode spelling. Equivalent spellings are
-// then routed and deduplicated alike.
-func (c *httpCall) useStoredHandleSpelling(requestedName string) error {
-	name, err := c.api.Handles.StoredSpelling(c.ctx, requestedName)
-	if err != nil || name == c.key {
-		return err
-	}
+// respellHandle replaces the name in the request.
+func (c *httpCall) respellHandle(name string) {
 	_, query, asks := strings.Cut(c.uri, "?")
 	c.key, c.uri = name, "/handle/"+url.PathEscape(name)
 	if asks {
 		c.uri += "?" + query
 	}
 	c.setIdempotencyHash()
-	return nil
-}
-
-// serveOrForward serves a request for a unique name, or forwards it to the region that owns the name. A request is
-// forwarded a second time only if its sender asked for a relay.
-func (c *httpCall) serveOrForward(forwarded bool, w region.Write) (err error) {
-	isRelay := forwarded && c.req.Request.Header.Peek(handles.ForwardOnwardHeader) != nil
-	if (!forwarded || isRelay) && !c.api.Handles.Owns(c.key) {
-		return c.forwardToOwner(isRelay)
-	}
-	if err := c.request.WaitForMinVector(c.ctx); err != nil {
-		return err
-	}
-	var result region.Result
-	if w.Key, w.Idempotency = c.key, c.options.idempotency; w.Op == 0 {
-		result, err = c.api.Handles.Get(c.ctx, c.key, c.request.HandleAck())
-	} else {
-		result, err = c.api.Handles.ClaimOrRelease(c.ctx, w, c.request.HandleAck())
-	}
-	if at := result.Position; forwarded && at.Seq > 0 {
-		c.req.Response.Header.Set(handles.PositionHeader, crdt.Vector{at.Origin: at.Seq}.String())
-	}
-	return c.respondWithHandleResult(&w, result, err)
 }
 
 func (c *httpCall) forwardToOwner(isRelay bool) error {

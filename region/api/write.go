@@ -125,7 +125,7 @@ func (c *httpCall) commitAndRespond(w region.Write) error {
 func (c *httpCall) respondWritten(w *region.Write, result *region.Result) error {
 	class := w.Op.Class()
 	if w.Op == region.AtomicBatch {
-		class = region.Tags // See restoreTags.
+		class = region.Tags // See service.Service.RestoringWrite.
 	}
 	switch c.responseBody = c.beginJSONResponse(); {
 	case w.Op == region.SetExpiry:
