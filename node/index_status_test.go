@@ -28,8 +28,9 @@ func TestIndex_BuildCountsSkippedRecords(t *testing.T) {
 	}
 	w.RetryBatch(t, "us", `{"op":"profile.delete","key":"p/deleted/s"}
 		{"op":"prefs.delete","key":"p/deleted/s"}
-		{"op":"prefs.patch","key":"p/removed/s","value":{"x":1}}
-		{"op":"prefs.patch","key":"p/removed/s","value":{"x":null}}`)
+		{"op":"profile.put","key":"p/emptied/s","value":{}}
+		{"op":"prefs.patch","key":"p/emptied/s","value":{"x":1}}
+		{"op":"prefs.patch","key":"p/emptied/s","value":{"x":null}}`)
 	const options = `, prefix: p/, suffix: /s, by: ["/o/on:bool"], pointers: true}`
 	w.Topology = withIndexes(t, w.Topology, "profile: {class: profile"+options, "prefs: {class: prefs"+options)
 	w.ReloadTopology(t, "us", w.Topology)
@@ -42,8 +43,8 @@ func TestIndex_BuildCountsSkippedRecords(t *testing.T) {
 		t.Error("the restart has rebuilt the index")
 	}
 	for _, ix := range w.Status(t, "us").Indexes {
-		if ix.Skipped != 302 || ix.Suffix != "/s" || !ix.Pointers {
-			t.Errorf("got %+v, want 302 skipped records, the suffix and pointers", ix)
+		if ix.Skipped != 303 || ix.Suffix != "/s" || !ix.Pointers {
+			t.Errorf("got %+v, want 303 skipped records, the suffix and pointers", ix)
 		}
 		wantIndexKeys(t, w, "us", ix.Name, "p/z/s", "p/y/s")
 		wantIndexKeys(t, w, "us", ix.Name+"?eq=true", "p/y/s")

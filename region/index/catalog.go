@@ -71,7 +71,7 @@ type SourceRow struct {
 	Key     string `json:"key"`
 	Member  string `json:"member"` // the tag, if the record is a set
 	Bytes   int    `json:"-"`      // the size of the value
-	Deleted bool   `json:"-"`      // set for a prefs record that has only removed or soft-deleted fields
+	Deleted bool   `json:"-"`      // set for a prefs record that has only soft-deleted fields
 }
 
 // Change is what one transaction does to the catalog. If ID is 0, it creates the index. Otherwise it drops the index, or

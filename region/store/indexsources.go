@@ -24,7 +24,7 @@ const selectPrefsSources = `with recursive packed as materialized (
 		(select value from prefs_field where key = found order by field limit 256)
 		union all
 		select (select value from prefs_field where key = found and field = name) from unnest($4::text[]) name) loaded),
-		(select true from prefs_field where key = found and value is not null and %s order by field limit 1) is null
+		(select true from prefs_field where key = found and %s order by field limit 1) is null
 	from page where starts_with(found, $2)
 	union all select key, '', bytes, false from packed where starts_with(key, $2) order by 1 limit $3`
 
