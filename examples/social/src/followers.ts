@@ -25,7 +25,9 @@ followers.delete("/me/following/:handle", async (req, res) => {
 followers.get("/users/:handle/followers", async (req, res) => {
   const { id } = await findUser(req.pangea, req.params.handle);
   const { tags, size, next } = await req.pangea.queryTags(`followers/${id}`, Page.parse(req.query));
-  const found = await req.pangea.read(tags.map((tag) => ({ class: "profile", key: `profile/${tag}` })));
+  const found = await req.pangea.read(
+    tags.map((tag) => ({ class: "profile", key: `profile/${tag}` })),
+  );
   // A region that was cut off may have accepted a follow after its user was deleted elsewhere.
   const deleted = tags.filter((_, i) => !found[i]);
   for (const tag of deleted) await unfollowAll(req.pangea, tag);
