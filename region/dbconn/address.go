@@ -96,8 +96,9 @@ func CheckNotReadOnly(ctx context.Context, conn *pgconn.PgConn) error {
 
 // server identifies the host of the connection string, and the IP address of that host, to which the writer is connected.
 type server struct {
-	address   string              // as net.Dial takes it, or "" if the writer has not chosen a server
-	ipsByHost map[string][]string // what the hosts' names resolved to
+	address     string              // as net.Dial takes it, or "" if the writer has not chosen a server
+	ipsByHost   map[string][]string // what the hosts' names resolved to
+	wasReadOnly bool                // whether the writer has chosen the server although it was read-only
 }
 
 // recordLookups makes cfg store the results of its name lookups in s.

@@ -110,7 +110,7 @@ func (m *monitor) checkServer() {
 	ctx, cancel := context.WithTimeout(context.Background(), responseTimeout) // The end of the generation closes the socket.
 	defer cancel()
 	err := CheckNotReadOnly(ctx, m.conn.PgConn())
-	m.generation.isReadOnly.Store(errors.Is(err, ErrReadOnly))
+	m.generation.isReadOnly.Store(errors.Is(err, ErrReadOnly) || m.generation.server.wasReadOnly)
 	if err == nil || errors.Is(err, ErrReadOnly) {
 		return
 	}
@@ -129,7 +129,7 @@ func (m *monitor) searchForBetterServer() {
 	if g.server.address == "" || !g.isReadOnly.Load() && m.owner.Health().ConnectError == nil {
 		return
 	}
-	found, err := m.owner.connectWritable(g.pooled, nil)
+	found, err := m.owner.connect(g.pooled, nil, CheckNotReadOnly)
 	closeConn(found.Conn)
 	switch {
 	case err != nil:

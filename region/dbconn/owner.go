@@ -3,6 +3,7 @@ package dbconn
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -111,7 +112,9 @@ func (o *Owner) Generation() int {
 
 func (o *Owner) beginGeneration(s server, all scope) {
 	o.generations++
-	o.current.Store(&generation{server: s, all: all, pooled: newScope(all)})
+	g := &generation{server: s, all: all, pooled: newScope(all)}
+	g.isReadOnly.Store(s.wasReadOnly)
+	o.current.Store(g)
 }
 
 // configurePooled overwrites conn with the settings for a connection to the server of g.
@@ -127,15 +130,25 @@ func (o *Owner) configurePooled(g *generation, conn *pgx.ConnConfig) error {
 	return nil
 }
 
-// WriterConn is a connection outside the pools, to a server that accepted writes when it was opened.
+// WriterConn is a connection outside the pools, to a primary.
 type WriterConn struct {
 	*pgx.Conn
 	server server
 }
 
+// IsReadOnly reports whether no server accepted writes when the connection was opened. After ReplacePooled, such a
+// connection is closed as soon as one does.
+func (c WriterConn) IsReadOnly() bool { return c.server.wasReadOnly }
+
 // ConnectWriter opens a connection that can hold a session-level lock. It returns ErrUnusableDSN if a retry cannot help.
 func (o *Owner) ConnectWriter(ctx context.Context, onNotice pgconn.NoticeHandler) (WriterConn, error) {
-	conn, err := o.connectWritable(ctx, onNotice)
+	conn, err := o.connect(ctx, onNotice, CheckNotReadOnly)
+	if errors.Is(err, ErrReadOnly) {
+		if readOnly, failure := o.connect(ctx, onNotice); failure == nil {
+			readOnly.server.wasReadOnly = true
+			conn, err = readOnly, nil
+		}
+	}
 	if err != nil {
 		return conn, classifyConnectError(err)
 	}
@@ -151,14 +164,17 @@ func (o *Owner) ConnectWriter(ctx context.Context, onNotice pgconn.NoticeHandler
 	return conn, err
 }
 
-func (o *Owner) connectWritable(ctx context.Context, onNotice pgconn.NoticeHandler) (conn WriterConn, err error) {
+// connect connects to the first primary that passes the checks.
+func (o *Owner) connect(ctx context.Context, onNotice pgconn.NoticeHandler, checks ...pgconn.ValidateConnectFunc) (conn WriterConn, err error) {
 	cfg, err := o.cfg.load(o.current.Load().all)
 	if err != nil {
 		return conn, err
 	}
 	cfg.OnNotice = onNotice
 	maps.Copy(cfg.RuntimeParams, serverKeepalives())
-	require(cfg, CheckNotReadOnly)
+	for _, check := range checks {
+		require(cfg, check)
+	}
 	conn.server.recordLookups(cfg)
 	if conn.Conn, err = pgx.ConnectConfig(ctx, cfg); err == nil {
 		conn.server.address = socketOf(conn.Conn).dialedAddress

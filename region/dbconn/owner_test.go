@@ -127,8 +127,8 @@ func TestOwner_LeavesAReadOnlyServer(t *testing.T) {
 	writer := connectWriter(t, o)
 	blue.set(t, "default_transaction_read_only", "on")
 	waitUntil(t, "the server is known to be read-only", func() bool { return o.Health().IsReadOnly })
-	if _, err := o.ConnectWriter(t.Context(), nil); !errors.Is(err, dbconn.ErrReadOnly) {
-		t.Errorf("got %v, want %v", err, dbconn.ErrReadOnly)
+	if conn, err := o.ConnectWriter(t.Context(), nil); err != nil || !conn.IsReadOnly() {
+		t.Errorf("got no read-only connection: %v", err)
 	}
 	must(t, writer.Ping(t.Context()))
 	wantPoolAt(t, o, blue)

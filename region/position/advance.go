@@ -75,7 +75,8 @@ func databaseLostData(was, is *LocalState) bool {
 // handleDatabaseChange reacts to a rollback or a new epoch. If the database may have lost entries, the region catches
 // up again, and the peers discard the positions that it reported earlier.
 func (t *Tracker) handleDatabaseChange(was, is *LocalState) {
-	if !is.Stored.Covers(was.Stored) || was.OwnLogState == recovery.Verified && is.OwnLogState != recovery.Verified || was.OwnLogState.RollbackDetected() && was.Origin != is.Origin {
+	needsNewReports := was.OwnLogState == recovery.Verified || was.ReadOnly && !is.ReadOnly
+	if !is.Stored.Covers(was.Stored) || needsNewReports && is.OwnLogState != recovery.Verified || was.OwnLogState.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
 		t.initialSync = initialSync{}
 		for _, p := range t.peers {

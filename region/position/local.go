@@ -24,15 +24,17 @@ type LocalState struct {
 	MissingDeps        crdt.Vector          // the dependencies of unapplied entries that this region has not received yet
 	EntryDepsByRegion  map[string]EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
 
-	MayDelayReport      bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
-	LastEntryNeedingAck region.Position          // the latest local entry whose client waits for replication to a peer
-	World               region.World             // the membership last stored in the database, used to detect a change of topology.yaml
-	NewestAppliedFormat format.Version           // the newest encoding version among the applied events; 0 for versions that predate deletions
-	DiskFull            bool                     // whether the database refuses writes because its disk is full
-	OwnLogState         recovery.State           // how far this region's own log has been checked for a rollback (I14)
-	InitialSyncDone     bool                     // whether the database has caught up once, and has shown no sign of a restore since
-	RollbackSuspicion   region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
-	StockAtRiskSince    time.Time                // since when a write without the peers' confirmation may freeze stock; zero if it would not
+	MayDelayReport         bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement
+	LastEntryNeedingAck    region.Position          // the latest local entry whose client waits for replication to a peer
+	World                  region.World             // the membership last stored in the database, used to detect a change of topology.yaml
+	NewestAppliedFormat    format.Version           // the newest encoding version among the applied events; 0 for versions that predate deletions
+	DiskFull               bool                     // whether the database refuses writes because its disk is full
+	ReadOnly               bool                     // whether the database was read-only when it was opened
+	AwaitsReadConfirmation bool                     // whether that database may be a former primary that another has replaced
+	OwnLogState            recovery.State           // how far this region's own log has been checked for a rollback (I14)
+	InitialSyncDone        bool                     // whether the database has caught up once, and has shown no sign of a restore since
+	RollbackSuspicion      region.RollbackSuspicion // the reason, if any, to suspect that the database lacks writes of this region
+	StockAtRiskSince       time.Time                // since when a write without the peers' confirmation may freeze stock; zero if it would not
 }
 
 // BlockedEntry describes the oldest entry of a log that is stored but not applied.

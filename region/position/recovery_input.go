@@ -21,6 +21,9 @@ func (v View) recoveryDataInput(event recovery.DataEvent) recovery.DataInput {
 		AwaitsStockConfirmation: v.awaitsStockConfirmation(),
 		Alone:                   v.Alone(), AnyPeerResponds: slices.ContainsFunc(v.peers, func(p *peer) bool { return v.isReporting(p) && v.acknowledgedBy(p) }),
 	}
+	if l.AwaitsReadConfirmation {
+		in.WhyWriterBlocked = "the database is read-only, and the peers have not confirmed that it is the newest copy" + v.writerError
+	}
 	if blocked := v.monotonicNow.Sub(v.lastWriterHeartbeat); blocked > ReportTimeout {
 		in.WhyWriterBlocked = fmt.Sprintf("the writer has been blocked for %s%s", blocked.Round(time.Second), v.writerError)
 	}

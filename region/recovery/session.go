@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -86,4 +87,22 @@ func (l *LogMachine) trustedFlags(in LogInput) PersistedFlags {
 	flags := in.StoredFlags
 	flags.EscrowVerified, flags.Synced = flags.EscrowVerified && trusted.EscrowVerified, flags.Synced && trusted.Synced
 	return flags
+}
+
+// CheckReadOnly determines whether a read-only database may serve reads. It returns the reason if it must not, and
+// confirmed is false while that depends on further reports of peers. in must have Stream and Peers.
+//
+// The machine does not change. A former primary is thus no rollback, and freezes no stock.
+func (l LogMachine) CheckReadOnly(in LogInput) (confirmed bool, whyNot string) {
+	switch why := cmp.Or(l.Rollback.Reason, in.Rollback.Reason, in.MoveReason, in.Stream.Reason); {
+	case why != "":
+		return false, why
+	case in.StoredFlags.Suspicion == region.SuspectRollback:
+		return false, "it has not recovered from a rollback"
+	case l.ownSessions == nil:
+		return in.Peers.AllPeersAccountedFor || in.Peers.DoneWaiting && in.Stream.MatchesDatabase && in.StoredStreamID == in.StreamID, ""
+	case !slices.Contains(l.ownSessions, in.LastWriterSession) || in.Progress != l.progressAtLastSessionClose:
+		return false, "it does not end with the last confirmed commit of this process"
+	}
+	return true, ""
 }

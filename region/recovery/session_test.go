@@ -87,3 +87,31 @@ func TestLog_ACompleteDatabaseWaitsForAnUnreadableStream(t *testing.T) {
 		t.Errorf("the states are %s, want %s; the flags are %+v", got, want, p.stored)
 	}
 }
+
+func TestLog_AReadOnlyDatabaseServesOnlyIfItIsTheNewest(t *testing.T) {
+	var started recovery.LogMachine
+	running := process{}.after(recovery.LogInput{Event: recovery.EpochBegun}).close(1, 10).log
+	endsWith := func(session byte, commits int64) recovery.LogInput {
+		return recovery.LogInput{LastWriterSession: uuid.UUID{session}, Progress: recovery.CommitPosition{CommitCount: commits}}
+	}
+	matches, away, all := recovery.StreamCheck{MatchesDatabase: true}, recovery.PeerSurvey{DoneWaiting: true}, recovery.PeerSurvey{AllPeersAccountedFor: true}
+	for name, c := range map[string]struct {
+		log                recovery.LogMachine
+		in                 recovery.LogInput
+		confirmed, refused bool
+	}{
+		"untouched":               {running, endsWith(1, 10), true, false},
+		"older":                   {running, endsWith(1, 9), false, true},
+		"with a commit in doubt":  {running, endsWith(1, 11), false, true},
+		"of another session":      {running, endsWith(2, 10), false, true},
+		"before the peers report": {started, recovery.LogInput{Stream: matches}, false, false},
+		"with its stream":         {started, recovery.LogInput{Stream: matches, Peers: away}, true, false},
+		"with another stream":     {started, recovery.LogInput{Stream: matches, Peers: away, StreamID: "new"}, false, false},
+		"with all peers":          {started, recovery.LogInput{Peers: all}, true, false},
+		"moved":                   {started, recovery.LogInput{Peers: all, MoveReason: "moved"}, false, true},
+	} {
+		if confirmed, whyNot := c.log.CheckReadOnly(c.in); confirmed != c.confirmed || (whyNot != "") != c.refused {
+			t.Errorf("%s: got %t, %q", name, confirmed, whyNot)
+		}
+	}
+}

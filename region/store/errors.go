@@ -20,6 +20,8 @@ var (
 	ErrOtherRegion = errors.New("the database belongs to another region")
 	// ErrUnusableDSN means that the connection string can never work.
 	ErrUnusableDSN = dbconn.ErrUnusableDSN
+	// ErrReadOnly means that the server is a primary, but accepts no writes.
+	ErrReadOnly = dbconn.ErrReadOnly
 	// ErrEncoding means that the database cannot store all Unicode characters.
 	ErrEncoding = errors.New("the database must have the encoding UTF8")
 )

@@ -49,7 +49,7 @@ func (w *Session) loadIndexes(ctx context.Context) error {
 		catalog = catalog.Invalidated()
 	}
 	if err == nil && len(catalog) > 0 {
-		_, err = w.conn.Exec(ctx, saveIndexCatalog, catalog, []uuid.UUID{w.previousSessionID, w.id})
+		err = w.execUnlessReadOnly(ctx, saveIndexCatalog, catalog, []uuid.UUID{w.previousSessionID, w.id})
 	}
 	if err != nil && !errors.Is(err, pgx.ErrNoRows) {
 		return wrapUnavailable("read the catalog of indexes", err)

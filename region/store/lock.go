@@ -15,7 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/dbconn"
 )
 
-// advisoryLockKey is the key of the writer's advisory lock. One key suffices, because a database holds one region.
+// advisoryLockKey is the key of the writer's advisory lock, which lets one process write at a time (I12). One key
+// suffices, because a database holds one region.
 const advisoryLockKey = 0x70616e676561 // "pangea"
 
 const (
@@ -157,8 +158,12 @@ func (s *Store) connectAndLock(ctx context.Context, grace time.Duration, onHeld 
 	if err != nil {
 		return nil, err
 	}
-	s.owner.ReplacePooled(conn)
 	w := &Session{store: s, conn: conn.Conn}
+	if conn.IsReadOnly() {
+		w.Close()
+		return nil, dbconn.ErrReadOnly
+	}
+	s.owner.ReplacePooled(conn)
 	if err = cmp.Or(w.checkDatabase(ctx), w.setIdleTimeout(ctx, startTimeout)); err == nil {
 		err = w.pollForLock(ctx, grace, onHeld)
 	}

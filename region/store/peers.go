@@ -25,7 +25,7 @@ type Peer struct {
 // RegisterAndListPeers adds a row for each of the named regions that has none. It then returns all stored peers, including those that
 // were not named.
 func (s *Store) RegisterAndListPeers(ctx context.Context, names []string) ([]Peer, error) {
-	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
+	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil && !IsReadOnly(err) {
 		return nil, wrapUnavailable("register peers", err)
 	}
 	rows, _ := s.pool.Query(ctx, "select region, registered, reported, case when format_reported = reported then format else 0 end, stored, applied from peer")

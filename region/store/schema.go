@@ -104,7 +104,7 @@ func (w *Session) createSchema(ctx context.Context) error {
 // loadSchemaVersion reads which features and which layout the database uses. Older releases raise only schema_version.
 func (w *Session) loadSchemaVersion(ctx context.Context) error {
 	var isPacked bool
-	_, err := w.conn.Exec(ctx, "update storage_layout set feature_version = version from schema_version where version > feature_version and version < $1", packedSchemaVersion)
+	err := w.execUnlessReadOnly(ctx, "update storage_layout set feature_version = version from schema_version where version > feature_version and version < $1", packedSchemaVersion)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select feature_version, ("+appliedFormatSQL()+"), "+isPackedSQL+" from storage_layout").Scan(&w.schemaVersion, &w.head.MaxAppliedFormat, &isPacked)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/dbconn"
 	"github.com/pangea-db/pangea/region/index"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -40,6 +41,7 @@ type Session struct {
 	prefs                prefsTx
 	nextPackingAttemptAt time.Time
 	headLocation         headLocation
+	isReadOnly           bool
 	standbyWaitCancelled bool // whether a commit may have missed the synchronous standby
 
 	head                   LogHead
@@ -80,9 +82,12 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 	} else if err != nil {
 		return nil, wrapUnavailable("connect the writer", err)
 	}
-	w.conn = conn.Conn
+	w.conn, w.isReadOnly = conn.Conn, conn.IsReadOnly()
 	if err := w.open(ctx, timeout, time.Since(begun)); err != nil {
 		w.Close()
+		if w.isReadOnly { // ErrFenced is not passed on, because the lock of a former primary is no reason to exit.
+			err = fmt.Errorf("%w, and cannot be opened: %s", dbconn.ErrReadOnly, err.Error())
+		}
 		return nil, err
 	}
 	// Discard cached rows, because another process may have written. Discard pooled connections, because after a
@@ -96,6 +101,9 @@ func (s *Store) AcquireWriterSession(ctx context.Context, timeout time.Duration)
 // ConfirmDurable waits until all earlier commits are durable, including any that have not reached the standby (I1). It
 // commits an empty transaction, because commits become durable in order. It returns the same errors as Commit.
 func (w *Session) ConfirmDurable(ctx context.Context) error {
+	if w.isReadOnly {
+		return w.waitForStandby(ctx)
+	}
 	return w.Commit(ctx, &Commit{Rows: state.NewRows(), LedgerDelta: &state.LedgerDelta{}})
 }
 
@@ -118,9 +126,9 @@ func (w *Session) open(ctx context.Context, timeout, loginTime time.Duration) er
 		return err
 	}
 	for _, step := range []func(context.Context) error{
-		w.checkSchemaVersion, w.createSchema, w.setOwners, w.ensureReplicaIdentities, w.loadSchemaVersion,
-		w.loadMembership, w.loadLogHead, w.createReportViews, w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles,
-		w.advanceConflictIDSequence, w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadIndexes, w.checkPageCounters,
+		w.checkSchemaVersion, w.unlessReadOnly(w.createSchema), w.unlessReadOnly(w.setOwners), w.unlessReadOnly(w.ensureReplicaIdentities), w.loadSchemaVersion,
+		w.loadMembership, w.loadLogHead, w.unlessReadOnly(w.createReportViews), w.loadEscrowAccount, w.loadPeerSyncState, w.loadUnnormalizedHandles,
+		w.unlessReadOnly(w.advanceConflictIDSequence), w.checkDatabaseIdentity, w.loadPositions, w.loadPinnedPrefixes, w.loadIndexes, w.checkPageCounters,
 	} {
 		if err := step(ctx); err != nil {
 			return err
@@ -196,7 +204,7 @@ func (w *Session) WasCommitted(e *region.Entry, head LogHead) (bool, error) {
 // replacing a lost one, so it is marked as possibly missing writes.
 func (w *Session) loadLogHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
-	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
+	err := w.execUnlessReadOnly(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)
 		values ($1, 1, 0, 0, $2, 0, 0, $3, $4) on conflict do nothing`, w.store.cfg.Region, make([]byte, len(h.Checksum)), w.id, region.SuspectEmptyDatabase)
 	if err == nil {
 		err = w.conn.QueryRow(ctx, "select region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt from log_head").
@@ -204,6 +212,9 @@ func (w *Session) loadLogHead(ctx context.Context) error {
 	}
 	if err != nil {
 		return wrapUnavailable("read the log's head", err)
+	}
+	if w.isReadOnly {
+		w.id = w.previousSessionID // Readers expect the ID of the last commit.
 	}
 	h.Checksum, w.commitCountAtOpen = region.Checksum(sum), h.CommitCount
 	return w.store.checkOwningRegion(h.Origin.Region) // Check again under the lock: another region may have initialized the database first.

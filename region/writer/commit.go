@@ -91,7 +91,8 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.Membership(),
 		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.SyncedWithPeers() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.MaxAppliedFormat,
-		MayDelayReport:      len(newlyStored) > 0 && !slices.ContainsFunc(newlyStored, func(e *region.Entry) bool { return !e.NoClientWaiting }),
+		MayDelayReport: len(newlyStored) > 0 && !slices.ContainsFunc(newlyStored, func(e *region.Entry) bool { return !e.NoClientWaiting }),
+		ReadOnly:       w.session.IsReadOnly(), AwaitsReadConfirmation: w.awaitsReadConfirmation,
 		StockAtRiskSince:    w.stockAtRiskSince,
 		LastEntryNeedingAck: w.lastEntryNeedingAck,
 	})

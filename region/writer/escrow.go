@@ -26,7 +26,7 @@ func (w *Writer) markEscrowAccountInUse(written ...*region.Entry) {
 // updateStockRisk records since when the region's stock depends on the peers' confirmation of the log.
 func (w *Writer) updateStockRisk() {
 	s := w.session
-	undecided := !w.mayAppend() && !w.ownLogRecovery.State.RollbackDetected()
+	undecided := !s.IsReadOnly() && !w.mayAppend() && !w.ownLogRecovery.State.RollbackDetected()
 	atRisk := undecided && s.HadStockAtOpen() && (!s.EscrowAccount().BalanceVerified || s.DatabaseMoved() || s.StreamID() != w.cfg.StreamID())
 	switch {
 	case !atRisk:

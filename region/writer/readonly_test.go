@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
-// Reads continue for as long as the writer keeps its connection, and writes resume when the server accepts them.
+// Reads continue even after a reconnect, and writes resume when the server accepts them.
 func TestWriter_WritesNothingToAReadOnlyDatabase(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
@@ -68,8 +68,9 @@ func TestWriter_WritesNothingToAReadOnlyDatabase(t *testing.T) {
 	})
 	r.wire.CutConnections()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if _, why := r.tracker.Ready(); !strings.Contains(why, "is read-only") {
-			return "the reason for not being ready is: " + why
+		_, err := r.store.Counter(t.Context(), time.Now().String())
+		if ready, why := r.tracker.Ready(); !ready || err != nil || !r.tracker.Local().ReadOnly {
+			return fmt.Sprint("no new session serves reads: ", why, err)
 		}
 		return ""
 	})

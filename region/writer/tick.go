@@ -95,7 +95,7 @@ func (w *Writer) storeMembership(ctx context.Context) error {
 		}
 	}
 	if err := w.session.SetMembership(ctx, world); store.IsReadOnly(err) {
-		w.noteDiskFull(err) // The session must last, because a new one cannot open, and reads need it.
+		w.noteDiskFull(err) // Reconnecting would only interrupt reads.
 	} else if err != nil {
 		return err
 	}

@@ -42,37 +42,38 @@ type Writer struct {
 	reportedRollback          reportedRollback
 
 	// Only the goroutine of Run uses the remaining fields.
-	session               Session
-	background            *backgroundGroup
-	scheduler             schedule.Scheduler
-	load                  loadMeter
-	ownLogRecovery        recovery.LogMachine
-	escrowAccountInUse    crdt.Origin                   // the latest escrow account that this database has used; stock in an unused account reveals a rollback
-	stockAtRiskSince      time.Time                     // see position.LocalState.StockAtRiskSince
-	hadSession            bool                          // whether this process has opened a session before
-	applied               crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
-	entryDepsByRegion     map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
-	lastEntryNeedingAck   region.Position               // the latest local entry whose client waits for replication to a peer
-	pendingDeliveries     []*delivery                   // the batches of entries received from peers that are not stored yet
-	unappliedQueues       map[crdt.Origin]*unappliedQueue
-	acceptsDeliveries     bool              // whether entries from peers are accepted; false while the database may need a snapshot
-	mayHaveEntriesToApply bool              // whether a stored but unapplied entry may be ready to apply now
-	lastMergeHitLimit     bool              // whether the last merge reached its limit of events
-	mergePauseReason      string            // why merging is paused; kept so that it is logged only once
-	lastLostDependency    region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
-	whyPinningPostponed   string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
-	pinFailures           map[string]string // for each key prefix, why the last attempt to pin it to this region failed
-	pendingPins           []string          // key prefixes that are yet to be pinned to this region
-	savedPins             region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
-	inDoubtGroup          *commitGroup      // the group whose commit has an unknown outcome, or nil
-	disk                  diskState
-	purgedTextDeletions   state.PurgedTextDeletions
-	activeErasures        region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
-	wakeTimer             *time.Timer
-	nextTickAt            time.Time
-	nextPinAttemptAt      time.Time
-	nextDiskProbeAt       time.Time // when a full disk is tried again
-	lastStepAt            time.Time // when the writer's loop last began an iteration; used to detect a paused process
+	session                Session
+	background             *backgroundGroup
+	scheduler              schedule.Scheduler
+	load                   loadMeter
+	ownLogRecovery         recovery.LogMachine
+	escrowAccountInUse     crdt.Origin                   // the latest escrow account that this database has used; stock in an unused account reveals a rollback
+	stockAtRiskSince       time.Time                     // see position.LocalState.StockAtRiskSince
+	awaitsReadConfirmation bool                          // see position.LocalState.AwaitsReadConfirmation
+	hadSession             bool                          // whether this process has opened a writable session before
+	applied                crdt.Vector                   // the applied position of every log; shared with readers, so it is never modified
+	entryDepsByRegion      map[string]position.EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
+	lastEntryNeedingAck    region.Position               // the latest local entry whose client waits for replication to a peer
+	pendingDeliveries      []*delivery                   // the batches of entries received from peers that are not stored yet
+	unappliedQueues        map[crdt.Origin]*unappliedQueue
+	acceptsDeliveries      bool              // whether entries from peers are accepted; false while the database may need a snapshot
+	mayHaveEntriesToApply  bool              // whether a stored but unapplied entry may be ready to apply now
+	lastMergeHitLimit      bool              // whether the last merge reached its limit of events
+	mergePauseReason       string            // why merging is paused; kept so that it is logged only once
+	lastLostDependency     region.Position   // the last dependency found to be permanently lost; kept so that it is logged only once
+	whyPinningPostponed    string            // why no key prefix can be pinned to this region yet; kept so that it is logged only once
+	pinFailures            map[string]string // for each key prefix, why the last attempt to pin it to this region failed
+	pendingPins            []string          // key prefixes that are yet to be pinned to this region
+	savedPins              region.Pins       // the key-prefix pins last saved in the database; nil after a failed save
+	inDoubtGroup           *commitGroup      // the group whose commit has an unknown outcome, or nil
+	disk                   diskState
+	purgedTextDeletions    state.PurgedTextDeletions
+	activeErasures         region.ErasureIndex // the data erasures that are currently deleting records, indexed by subject
+	wakeTimer              *time.Timer
+	nextTickAt             time.Time
+	nextPinAttemptAt       time.Time
+	nextDiskProbeAt        time.Time // when a full disk is tried again
+	lastStepAt             time.Time // when the writer's loop last began an iteration; used to detect a paused process
 }
 
 // backgroundGroup holds the goroutines of one database session. Their context is cancelled when the session ends.
@@ -147,6 +148,9 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 		return err
 	}
 	defer session.Close()
+	if session.IsReadOnly() {
+		return w.runReadOnlySession(ctx, session)
+	}
 	actions := w.noteRecoveryEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, txTimeout)
 	defer cancel()

@@ -210,3 +210,4 @@ func (s *writerSession) HadStockAtOpen() bool                          { return 
 func (s *writerSession) Membership() region.World                      { return s.world }
 func (s *writerSession) Head() store.LogHead                           { return s.logHead }
 func (s *writerSession) Positions() map[crdt.Origin]region.LogProgress { return s.logPositions }
+func (s *writerSession) IsReadOnly() bool                              { return false }
