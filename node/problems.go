@@ -18,7 +18,12 @@ const maxClockOffset = time.Second
 // problems returns the conditions of this region that last until an operator acts.
 func (n *Node) problems() []region.Problem {
 	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.TopologyReloads.Problems(), n.clockProblems(),
-		n.loopProblems(), n.frozenStock.Problems(), n.lostWrites.problems(), n.trust.Problems())
+		n.loopProblems(), n.lostWrites.problems(), n.trust.Problems())
+}
+
+// warnings returns the conditions that must not stop an upgrade. The `pangea status --wait` of every release fails for any problem.
+func (n *Node) warnings() []region.Problem {
+	return slices.Concat(n.frozenStock.Problems(), n.standbyWarnings())
 }
 
 // clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
@@ -61,7 +66,7 @@ func (n *Node) logProblems(ctx context.Context) error {
 
 // problemsToLog returns the problems and warnings that no component logs itself, by kind. Each stuck loop is a kind of its own.
 func (n *Node) problemsToLog() map[string]region.Problem {
-	all := slices.Concat(n.clockProblems(), n.frozenStock.Problems(), n.standbyWarnings())
+	all := slices.Concat(n.clockProblems(), n.warnings())
 	for _, l := range n.watchdog.Status() {
 		if l.Stuck {
 			all = append(all, describeStuckLoops("loop-stuck/"+l.Name, l)...)

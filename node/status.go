@@ -29,7 +29,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, StorageUsage: []region.StorageUsage{}, // empty slices, so that JSON has [] instead of null
 		Handles: n.handleStatus(), DisabledGuards: n.cfg.Topology.Guards.Disabled(), Work: n.writer.Status(), GC: n.gc.Status(), Problems: n.problems(),
-		Warnings: n.standbyWarnings(), Loops: n.watchdog.Status(),
+		Warnings: n.warnings(), Loops: n.watchdog.Status(),
 	}
 	local := view.Local()
 	if local == nil {

@@ -29,5 +29,5 @@ func TestStock_FrozenUnitsAreCountedAcrossPagesAndRestarts(t *testing.T) {
 	waitFrozenUnits(t, w, 2998)
 	w.Stop(t, "us")
 	w.Start(t, "us")
-	waitResponse(t, w, "us", "/status", 200, "(units: 2998, stocks: 1499)")
+	waitResponse(t, w, "us", "/status", 200, `"warnings":[{"kind":"frozen-stock","detail":"stock is frozen and cannot be sold (units: 2998, stocks: 1499)`)
 }

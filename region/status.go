@@ -30,7 +30,7 @@ type Status struct {
 	Indexes        []IndexStatus        `json:"indexes,omitempty"`
 	Bootstrap      *BootstrapStatus     `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 	Problems       []Problem            `json:"problems,omitempty"`
-	Warnings       []Problem            `json:"warnings,omitempty"` // risks that may be intended, and do not fail `pangea status`
+	Warnings       []Problem            `json:"warnings,omitempty"` // conditions that may be intended, and do not fail `pangea status --wait`
 	Loops          []LoopStatus         `json:"loops,omitempty"`
 }
 

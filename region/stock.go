@@ -142,3 +142,6 @@ var ErrTooFewFrozenUnits = errors.New("fewer units are frozen")
 
 // ErrStockHasSales rejects a SetStock that would raise a stock that has sales, without StockArgs.Restock.
 var ErrStockHasSales = errors.New("the stock has sales")
+
+// FrozenStockWarning is the Problem.Kind that reports frozen units.
+const FrozenStockWarning = "frozen-stock"

@@ -29,7 +29,7 @@ func Command(action cli.ActionFunc) *cli.Command {
 			"Parts on other machines are asked at their addresses. They are also degraded if they cannot reach a region, are\n" +
 			"over 10 s behind it, or refuse claims of handles.",
 		Flags: []cli.Flag{
-			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready", HideDefault: true},
+			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready, and only warn of frozen stock", HideDefault: true},
 			&cli.StringSliceFlag{Name: "ignore", Sources: cli.EnvVars("PANGEA_STATUS_IGNORE"), Usage: "show problems of this `KIND`, such as frozen-stock, but neither wait nor fail for them"},
 			program.JSONFlag(),
 		},
@@ -43,6 +43,9 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 	until := time.Now().Add(c.Duration("wait"))
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
 		processes, err = fetch(ctx)
+		if c.Duration("wait") == 0 {
+			degradeForFrozenStock(processes)
+		}
 		return allAccepted(processes, accepted, c.StringSlice("ignore")) || !time.Now().Before(until), err
 	})
 	if processes == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
@@ -59,6 +62,18 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(processes))
 	}
 	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(processes))
+}
+
+// degradeForFrozenStock turns warnings of frozen stock into problems. It does not apply to --wait, with which scripts
+// wait between the steps of an upgrade or a restore: frozen stock neither ends by itself nor endangers the next step.
+func degradeForFrozenStock(processes []Process) {
+	for i := range processes {
+		p := &processes[i]
+		if at := slices.IndexFunc(p.Warnings, func(w region.Problem) bool { return w.Kind == region.FrozenStockWarning }); at >= 0 {
+			p.setProblems(append(p.Problems, p.Warnings[at]))
+			p.Warnings = slices.Delete(p.Warnings, at, at+1)
+		}
+	}
 }
 
 // allAccepted reports whether each process is in an accepted state, or is degraded only by problems of the ignored kinds.

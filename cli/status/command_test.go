@@ -17,7 +17,10 @@ func TestShow_PrintsWarningsAndIgnoredProblemsWithoutFailing(t *testing.T) {
 		flags   string
 		fails   bool
 	}{
-		{Process{State: Ready, Warnings: problemList{frozen}}, "", false},
+		{Process{State: Ready, Warnings: problemList{{Kind: "other", Remedy: "Do this."}}}, "", false},
+		{Process{State: Ready, Warnings: problemList{frozen}}, "", true},
+		{Process{State: Ready, Warnings: problemList{frozen}}, "--wait 1s", false},
+		{Process{State: Ready, Warnings: problemList{frozen}}, "--ignore frozen-stock", false},
 		{Process{State: Degraded, Problems: problemList{frozen}}, "", true},
 		{Process{State: Degraded, Problems: problemList{frozen, clock}}, "--ignore frozen-stock,clock --wait 1h", false},
 		{Process{State: Degraded, Problems: problemList{frozen, clock}}, "--ignore frozen-stock", true},

@@ -86,7 +86,7 @@ func (s *regionPoller) summarize(a pollResult) Region {
 		return r
 	}
 	r.Ready, r.NotReadyReason, r.Isolated, r.Recovery = a.status.Ready, a.status.NotReadyReason, a.status.Isolated, a.status.Recovery
-	r.VersionVector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
+	r.VersionVector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, slices.Concat(a.status.Problems, a.status.Warnings)
 	r.Indexes, r.Work = a.status.Indexes, a.status.Work
 	for _, p := range a.status.Peers {
 		behind := a.status.Head.Seq - min(p.AppliedSeq, a.status.Head.Seq)

@@ -64,7 +64,7 @@ func (c *FrozenCounter) Problems() []region.Problem {
 		return nil
 	}
 	return []region.Problem{{
-		Kind:   "frozen-stock",
+		Kind:   region.FrozenStockWarning,
 		Detail: fmt.Sprintf("stock is frozen and cannot be sold (units: %.0f, stocks: %d)", total.Units, total.Stocks),
 		Remedy: "List the frozen units with `pangea stock`. A sale can be lost without any report. " +
 			"If your own records show that no sale was lost, run `pangea stock release --all`. Otherwise see \"Frozen stock\" in the runbook.",

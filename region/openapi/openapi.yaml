@@ -4130,7 +4130,7 @@ components:
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
-        warnings: {type: array, description: Risks that may be intended. They do not fail `pangea status`., items: {$ref: '#/components/schemas/StatusProblem'}}
+        warnings: {type: array, description: Conditions that may be intended. They do not fail `pangea status --wait`., items: {$ref: '#/components/schemas/StatusProblem'}}
         loops: {type: array, items: {$ref: '#/components/schemas/Loop'}, description: The background loops. Older builds omit it.}
     Loop:
       type: object

@@ -94,8 +94,8 @@ func releasesWithTrust(t *testing.T, root string) {
 		}
 		return nil
 	})
-	says(t, root, "status", "--wait", "1m", "--ignore", "frozen-stock")
+	says(t, root, "status", "--wait", "1m")
 	soon(t, func() error { return has("stocks: 1)", "release", "--all") })
 	soon(t, func() error { return has(`"left": 8`, "shop/lamp", "--json") })
-	says(t, root, "status", "--wait", "1m")
+	soon(t, func() error { return run(t.Context(), &strings.Builder{}, root, "status") })
 }
