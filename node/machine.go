@@ -51,6 +51,7 @@ type Store interface {
 	DiskUsage(ctx context.Context) (store.DiskUsage, error)
 	CountAsyncStandbys(ctx context.Context) (int, error)
 	Problems() []region.Problem
+	LastCommit() store.LastCommit
 	Address() string
 	WhyUnreadable() string
 	Close()

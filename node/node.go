@@ -132,7 +132,11 @@ func (n *Node) RunUntil(ctx, serving context.Context) error {
 		ctx, cancel := context.WithCancel(ctx)
 		g.Add(func() error { return loop(ctx) }, func(error) { cancel() })
 	}
-	return g.Run()
+	if err := g.Run(); err != nil {
+		return err
+	}
+	n.writeShutdownRecord()
+	return nil
 }
 
 // Resign hands the leadership for this region's handles to other regions, so that a shutdown does not interrupt claims.

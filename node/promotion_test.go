@@ -23,6 +23,7 @@ func promotableShop(t *testing.T) (w *regiontest.World, proxy *regiontest.DBProx
 		Regions: []string{"us", "eu"}, OwnPostgresRegion: "us", Pins: region.Pins{"gdpr:": "us"}, ManualStart: true,
 		AdjustConfig: func(c *node.Config) {
 			if c.Region == "us" {
+				c.ShutdownFile = c.StoreDir + ".shutdown"
 				c.DSN, c.Logger = proxy.DSN, slog.New(slog.NewTextHandler(log, nil))
 			}
 		},
@@ -161,21 +162,16 @@ func TestLostWrites_AfterRestores(t *testing.T) {
 	}
 }
 
-// Another process has sold from the database, whose files are then restored. The first process's stream is not ahead
-// of them, but cannot show what the other process has sold (I18).
-func TestStock_IsNotConfirmedByAnOutdatedStream(t *testing.T) {
-	t.Parallel()
+// restoreAfterTakeover stops us, and calls onSecondMachine, which must dump its database and start it. It then restores
+// that copy, and lets the first machine write while eu is away.
+func restoreAfterTakeover(t *testing.T, onSecondMachine func(*regiontest.World)) *regiontest.World {
+	t.Helper()
 	machine := ""
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.StoreDir += machine }})
 	openShop(t, w, 10)
 	w.Stop(t, "us")
 	machine = "-second"
-	w.Start(t, "us")
-	postUntilAccepted(t, w, "/counter/a/incr", "second")
-	w.Stop(t, "us")
-	w.DumpDatabase(t, "us")
-	w.Start(t, "us")
-	w.OK(t, "us", "POST", "/stock/lamp/take", by(10))
+	onSecondMachine(w)
 	w.Stop(t, "us")
 	w.Stop(t, "eu")
 	w.Restore(t, "us")
@@ -183,6 +179,21 @@ func TestStock_IsNotConfirmedByAnOutdatedStream(t *testing.T) {
 	machine = ""
 	w.Start(t, "us")
 	postUntilAccepted(t, w, "/counter/a/incr", "first")
+	return w
+}
+
+// Another process has sold from the database, whose files are then restored. The first process's stream is not ahead
+// of them, but cannot show what the other process has sold (I18).
+func TestStock_IsNotConfirmedByAnOutdatedStream(t *testing.T) {
+	t.Parallel()
+	w := restoreAfterTakeover(t, func(w *regiontest.World) {
+		w.Start(t, "us")
+		postUntilAccepted(t, w, "/counter/a/incr", "second")
+		w.Stop(t, "us")
+		w.DumpDatabase(t, "us")
+		w.Start(t, "us")
+		w.OK(t, "us", "POST", "/stock/lamp/take", by(10))
+	})
 	wantProblem(t, w.Do(t, "us", "POST", "/stock/lamp/take", ""), 503, "rights-away", "status", "503")
 }
 
@@ -209,22 +220,12 @@ func TestStock_WaitsForALateConfirmation(t *testing.T) {
 // The database returns to a state from before a second process took over, whose sales only an absent peer has (I18).
 func TestStock_FreezesWhenLostSalesArrive(t *testing.T) {
 	t.Parallel()
-	machine := ""
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) { c.StoreDir += machine }})
-	openShop(t, w, 10)
-	w.Stop(t, "us")
-	w.DumpDatabase(t, "us")
-	machine = "-second"
-	w.Start(t, "us")
-	postUntilAccepted(t, w, "/stock/lamp/take", "second")
-	w.WaitConverged(t)
-	w.Stop(t, "us")
-	w.Stop(t, "eu")
-	w.Restore(t, "us")
-	w.Exec(t, "us", w.DatabaseName("us"), "update log_head set identity = ''") // A copy of the files keeps its identity.
-	machine = ""
-	w.Start(t, "us")
-	postUntilAccepted(t, w, "/counter/a/incr", "first")
+	w := restoreAfterTakeover(t, func(w *regiontest.World) {
+		w.DumpDatabase(t, "us")
+		w.Start(t, "us")
+		postUntilAccepted(t, w, "/stock/lamp/take", "second")
+		w.WaitConverged(t)
+	})
 	waitStock(t, w, "us", "lamp", "20 10 0")
 	w.Start(t, "eu")
 	waitStock(t, w, "us", "lamp", "19 0 9")

@@ -1,6 +1,8 @@
 package position
 
 import (
+	"slices"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
@@ -18,12 +20,20 @@ func (v View) PeerSurveyOfOwnLog() (s recovery.PeerSurvey) {
 		if !p.lastSeen.IsZero() {
 			s.Records = append(s.Records, r)
 		}
-		s.AllPeersAccountedFor = s.AllPeersAccountedFor && r.AcknowledgesThisProcess && v.sameTopology(p) && !p.lastReport.ReplayingOwnStream && (r.HasChecksum || r.LastStoredSeq == 0)
+		s.AllPeersAccountedFor = s.AllPeersAccountedFor && r.AcknowledgesThisProcess && v.knowsAllPeersOf(p) && !p.lastReport.ReplayingOwnStream && (r.HasChecksum || r.LastStoredSeq == 0)
 	}
 	if missing := v.local.MissingDeps; lastEpoch(v.self, missing) > 0 {
 		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, HighestKnownEpoch: lastEpoch(v.self, missing), LastReferencedSeq: missing[v.local.Origin]})
 	}
 	return s
+}
+
+// knowsAllPeersOf reports whether this region lists every region in the topology.yaml of p. An unlisted region might store
+// more of the log. While a change is rolled out, p may still have the topology that the database has recorded.
+func (v View) knowsAllPeersOf(p *peer) bool {
+	recorded := v.local.World
+	return v.sameTopology(p) ||
+		p.lastReport.WorldDigest == recorded.Digest && slices.Contains(recorded.Regions, v.self) && len(recorded.RegionsRemovedIn(v.membership.world)) == 0
 }
 
 // epochMayBeReused reports whether this database is new, but peer p already knew its epoch number. A lost database may

@@ -397,3 +397,25 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 		}
 	}
 }
+
+// A peer with the previous topology confirms the log, unless that topology has a region which is not asked (I14).
+func TestClaims_DuringAChangeOfTopology(t *testing.T) {
+	for _, c := range []struct {
+		digest   string
+		recorded []string
+		want     bool
+	}{
+		{"previous", []string{"eu", "us"}, true},
+		{"previous", []string{"ap", "eu", "us"}, false},
+		{"previous", []string{"eu"}, false},
+		{"unknown", []string{"eu", "us"}, false},
+	} {
+		tracker, local, r := track("us", 0, "eu"), has(us, 3, nil), report(eu, 1, nil)
+		local.World, r.WorldDigest = region.World{Digest: "previous", Regions: c.recorded}, c.digest
+		tracker.RecordCommit(local)
+		tracker.ObserveReport(r)
+		if _, all, _ := survey(tracker); all != c.want {
+			t.Errorf("%+v: got %t", c, all)
+		}
+	}
+}

@@ -44,6 +44,8 @@ type LogInput struct {
 	StreamID, StoredStreamID string
 	// MoveReason says how the database's identity differs from the stored one, as after a failover, or is "".
 	MoveReason string
+	// PromotedSinceShutdown is true if the database is a promoted standby with all commits of the process that has just stopped.
+	PromotedSinceShutdown bool
 	// Rollback is a newly found sign of a database rollback, if any.
 	Rollback Rollback
 	// Stream is the result of comparing the region's stream with the database. It must be set for the events Tick and
@@ -98,7 +100,7 @@ type StreamCheck struct {
 type PeerSurvey struct {
 	Records []PeerRecord
 	// AllPeersAccountedFor is true if Records accounts for every entry of this region that any peer stores. Every peer must have
-	// sent a fresh status report, have the same topology.yaml, and not be recovering entries from its stream.
+	// sent a fresh status report, list no region that this one lacks, and not be recovering entries from its stream.
 	AllPeersAccountedFor bool
 	// DoneWaiting is true once every registered peer has sent a fresh status report, or the wait for them has timed out.
 	DoneWaiting bool
