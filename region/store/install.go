@@ -5,12 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"sync"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/bulk"
 	"github.com/pangea-db/pangea/internal/format"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/dbconn"
 	"github.com/pangea-db/pangea/region/state"
@@ -21,6 +24,9 @@ type SnapshotInstallTx struct {
 	session      *Session
 	tx           pgx.Tx
 	maxRowFormat format.Version // newest log format of the rows written so far
+
+	connInUse   sync.Mutex
+	stopPinging func() // returns when the last ping has ended
 }
 
 // BeginSnapshotInstall starts installing a snapshot. Call Commit or Rollback before using the session again.
@@ -35,18 +41,37 @@ func (w *Session) BeginSnapshotInstall(ctx context.Context) (*SnapshotInstallTx,
 	w.store.cache.Clear() // The snapshot may change any row.
 	w.prefs = prefsTx{}
 	j := &SnapshotInstallTx{session: w, tx: tx}
+	j.startPinging(ctx)
+	j.connInUse.Lock()
 	batch := &bulk.Batch{}
-	batch.Queue("set local idle_in_transaction_session_timeout = '3min'") // The transaction waits for the donor.
 	w.queueLogHeadUpdate(batch, w.head)
-	if err := j.send(ctx, batch); err != nil {
+	err = j.send(ctx, batch)
+	j.connInUse.Unlock()
+	if err != nil {
 		j.Rollback(ctx)
 		return nil, err
 	}
 	return j, nil
 }
 
+// startPinging keeps the session, and so the region's lock, while the transaction waits for the donor. A longer idle
+// timeout would also keep the lock of a lost machine.
+func (j *SnapshotInstallTx) startPinging(ctx context.Context) {
+	var pinging sync.WaitGroup
+	running, stop := context.WithCancel(context.WithoutCancel(ctx))
+	j.stopPinging = func() { stop(); pinging.Wait() }
+	pinging.Go(func() {
+		for err := error(nil); err == nil && poll.Sleep(running, time.Second); { // The next statement reports a broken connection.
+			j.connInUse.Lock()
+			_, err = j.tx.Exec(context.WithoutCancel(ctx), "select") // A cancellation would close the connection.
+			j.connInUse.Unlock()
+		}
+	})
+}
+
 // Rollback aborts the installation. After Commit it does nothing.
 func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
+	j.stopPinging()
 	j.session.store.partitionGeneration.Add(1)
 	if j.tx.Rollback(ctx) == nil {
 		j.session.EnableReads()
@@ -55,6 +80,8 @@ func (j *SnapshotInstallTx) Rollback(ctx context.Context) {
 
 // WriteRows stores rows that were merged with the snapshot, and adds ledgerDelta to the audit counts of writes.
 func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, ledgerDelta *state.LedgerDelta) error {
+	j.connInUse.Lock()
+	defer j.connInUse.Unlock()
 	batch := &bulk.Batch{}
 	prefs := prefsTx{store: j.session.store.classes.prefs, rows: rows}
 	stored, err := prefs.toStoredRows(ctx, j.tx.Conn(), batch)
@@ -69,6 +96,8 @@ func (j *SnapshotInstallTx) WriteRows(ctx context.Context, rows *state.Rows, led
 
 // StoreEntries stores log entries that came with the snapshot and that the database does not have yet.
 func (j *SnapshotInstallTx) StoreEntries(ctx context.Context, entries []*region.Entry) error {
+	j.connInUse.Lock()
+	defer j.connInUse.Unlock()
 	for _, e := range entries {
 		if err := j.session.ensurePartition(ctx, j.tx, e.Origin, e.Seq); err != nil {
 			return err
@@ -96,6 +125,7 @@ func (j *SnapshotInstallTx) send(ctx context.Context, batch *bulk.Batch) error {
 // It also corrects the audit counts of this region's writes (I9). Each row that the snapshot removed counts as a
 // superseded write, and each row that it added counts as a committed write.
 func (j *SnapshotInstallTx) Commit(ctx context.Context, logs map[crdt.Origin]region.LogProgress, maxPurgedStamp crdt.Stamp) error {
+	j.stopPinging()
 	ctx, cancel := context.WithTimeout(ctx, wholeDatabaseTimeout)
 	defer cancel()
 	w := j.session

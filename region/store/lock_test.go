@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
@@ -78,6 +79,21 @@ func TestLock_IsKeptWhileASnapshotIsSlow(t *testing.T) {
 	}
 }
 
+func TestLock_OfAMachineLostDuringASnapshotEnds(t *testing.T) {
+	tier.Full(t)
+	cfg, _ := hostedDatabase(t)
+	t.Parallel()
+	proxy, proxied := regiontest.NewDBProxy(t, cfg.DSN), cfg
+	proxied.DSN, proxied.SessionIdleTimeout = proxy.DSN, store.WriterIdleTimeout
+	_, lost := openWithSession(t, proxied)
+	if _, err := lost.BeginSnapshotInstall(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	proxy.SilenceConnections()
+	openWithSession(t, cfg)
+}
+
+// One process holds the lock at a time (I12), and a waiting one gets it only when the holder has ended.
 func TestLock_IsLeftToAHolderThatReconnects(t *testing.T) {
 	tier.Full(t)
 	cfg, name := hostedDatabase(t)
