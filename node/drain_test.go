@@ -6,10 +6,12 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/router"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
@@ -37,6 +39,26 @@ func TestDrain_WhileARegionIsAdded(t *testing.T) {
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)
 	drain(t, w.Topology)
+}
+
+// The second machine has no file. When the first returns, its file has a drain that has ended.
+func TestDrain_OutlastsATakeover(t *testing.T) {
+	t.Parallel()
+	machine := "first"
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, AdjustConfig: func(c *node.Config) { c.DrainFile = c.StoreDir + machine }})
+	for _, step := range []struct{ method, next, want string }{{"POST", "second", "true"}, {"DELETE", "first", "false"}} {
+		w.OK(t, "us", step.method, "/drain", "")
+		waitCount(t, w, "us", "select count(*) from region_note where value like '"+step.want+"%'", 1)
+		w.Stop(t, "us")
+		machine = step.next
+		w.Start(t, "us")
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
+			if mark := w.Do(t, "us", "GET", "/readyz", "").Header.Get("X-Drained"); !strings.HasPrefix(mark, step.want) {
+				return "the " + machine + " machine reports the drain " + mark
+			}
+			return ""
+		})
+	}
 }
 
 // drain drains us, whose clients go through a router that knows topo, and has them write.

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -17,13 +18,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
 )
 
 const (
 	// lossReportDuration is how long a loss remains a problem in /status.
 	lossReportDuration = time.Hour
 	lossRemedy         = "Repeat the lost writes from the application's own records, including deletions and erasures of pinned records. " +
-		"Make every standby that may be promoted synchronous. This problem ends an hour after the loss is certain, or when the region restarts."
+		"Make every standby that may be promoted synchronous. This problem ends an hour after the loss is certain."
 )
 
 // writeLoss describes what became of the region's writes that a rolled-back database lacked. Like the ledger, it counts
@@ -57,11 +59,14 @@ func (l writeLoss) String() string {
 }
 
 // lostWrites finds the acknowledged writes that a failover or restore has lost, and reports them in the log, in /status
-// and as a metric. It keeps nothing across a restart.
+// and as a metric. The report outlasts a restart; see syncNote.
 type lostWrites struct {
 	tracker *position.Tracker
 	logger  *slog.Logger
 	total   prometheus.Counter
+
+	inherited atomic.Pointer[store.Note] // the loss that an earlier process has reported; nil until it is loaded
+	noted     store.Note                 // what this process leaves to the next
 
 	mu              sync.Mutex
 	previous        *position.LocalState // the state before the writer's current commit
@@ -197,6 +202,9 @@ func (l *lostWrites) recentLoss() writeLoss {
 func (l *lostWrites) problems() []region.Problem {
 	if loss := l.recentLoss(); loss.isProblem() {
 		return []region.Problem{{Kind: "lost-writes", Detail: loss.String(), Remedy: lossRemedy}}
+	}
+	if loss := l.inherited.Load(); loss != nil && isRecent(*loss) {
+		return []region.Problem{{Kind: "lost-writes", Detail: loss.Value, Remedy: lossRemedy}}
 	}
 	return nil
 }

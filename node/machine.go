@@ -51,6 +51,7 @@ type Store interface {
 	DiskUsage(ctx context.Context) (store.DiskUsage, error)
 	CountAsyncStandbys(ctx context.Context) (int, error)
 	Problems() []region.Problem
+	MergeNote(ctx context.Context, name string, ours store.Note) (store.Note, error)
 	LastCommit() store.LastCommit
 	Address() string
 	WhyUnreadable() string

@@ -31,6 +31,8 @@ type monitor struct {
 	lastSaveFailed       bool
 	peersLoop            *watchdog.Loop // loads and saves the peers' state
 
+	syncedNotes map[string]store.Note // what the database is known to have, by name
+
 	checksWithAsyncStandbys atomic.Int64 // consecutive checks that found standbys, but no synchronous one
 
 	loggedTopologyMismatch string // the last logged difference between this region's topology.yaml and its peers'
@@ -47,7 +49,7 @@ type spaceUsage struct {
 }
 
 func newMonitor(n *Node) *monitor {
-	k := &monitor{node: n, peersLoop: n.watchdog.Loop("maintenance/peers"), growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
+	k := &monitor{node: n, syncedNotes: map[string]store.Note{}, peersLoop: n.watchdog.Loop("maintenance/peers"), growthByStore: map[string]growthWindow{}, peerBacklogs: map[string]backlogGrowth{}}
 	k.latestSpaceUsage.Store(&spaceUsage{})
 	k.appliedByAllPeers.Store(&crdt.Vector{})
 	return k
@@ -62,6 +64,7 @@ func (k *monitor) run(ctx context.Context) error {
 	}
 	ticker := time.NewTicker(k.node.cfg.MonitorInterval)
 	defer ticker.Stop()
+	defer k.saveLastNotes(ctx)
 	for round := 0; ; round++ {
 		k.runMaintenanceRound(ctx, round%roundsPerStorageMeasurement == 0)
 		k.logTopologyMismatch()
@@ -89,7 +92,7 @@ func (k *monitor) logTopologyMismatch() {
 	k.loggedTopologyMismatch = now
 }
 
-// runMaintenanceRound saves the write watermarks and the peers' progress. If withSlowTasks is true, it also measures
+// runMaintenanceRound saves the notes, the write watermarks and the peers' progress. If withSlowTasks is true, it also measures
 // storage, aborts abandoned handle reservations, and checks the standbys. Each task reports to the watchdog separately, so
 // that the success of one does not hide the failures of another.
 func (k *monitor) runMaintenanceRound(ctx context.Context, withSlowTasks bool) {
@@ -98,6 +101,10 @@ func (k *monitor) runMaintenanceRound(ctx context.Context, withSlowTasks bool) {
 		loop.Begin()
 		loop.End(task(ctx))
 	}
+	if withSlowTasks {
+		clear(k.syncedNotes) // A failover may have lost them.
+	}
+	run("notes", k.syncNotes)
 	run("completeness", k.saveWriteWatermarks)
 	if withSlowTasks {
 		run("storage", k.measureStorage)

@@ -122,6 +122,9 @@ func TestPromotion_OfALaggingStandbyReportsTheLoss(t *testing.T) {
 		}
 		return ""
 	})
+	w.Stop(t, "us")
+	w.Start(t, "us")
+	waitLostWrites(t, w, 0, want)
 }
 
 // A restore that the stream repairs is no problem, unless the region knows that a recovered write had an idempotency key.

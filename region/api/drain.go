@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -19,7 +20,8 @@ func (c *httpCall) setDrained() error {
 	if err := c.checkOriginAndContentType(); err != nil {
 		return err
 	}
-	mark := fmt.Sprintf("%t; since=%s", c.req.IsPost(), time.Now().UTC().Format(time.RFC3339Nano))
+	_, previous := c.api.DrainOrder() // It may come from a machine whose clock is ahead.
+	mark := fmt.Sprintf("%t; since=%s", c.req.IsPost(), time.Unix(0, max(time.Now().UnixNano(), previous+1)).UTC().Format(time.RFC3339Nano))
 	if file := c.api.cfg.DrainFile; file != "" {
 		if err := atomicfile.Write(file, []byte(mark), 0o600); err != nil {
 			return problemNotReady.withDetail("Make the region's data directory writable, and try again: %v.", err)
@@ -28,6 +30,19 @@ func (c *httpCall) setDrained() error {
 	c.api.drainMark.Store(mark)
 	return c.respondJSON(map[string]any{"region": c.api.cfg.Region, "drained": c.req.IsPost()})
 }
+
+// DrainOrder returns the last order to /drain, and its time in nanoseconds since 1970. Both are zero if there was none.
+func (a *API) DrainOrder() (mark string, orderedAt int64) {
+	mark = a.drainMark.Load().(string)
+	_, since, _ := strings.Cut(mark, "since=")
+	if at, err := time.Parse(time.RFC3339Nano, since); err == nil {
+		orderedAt = at.UnixNano()
+	}
+	return mark, orderedAt
+}
+
+// ReplaceDrainOrder adopts an order that an earlier process has received, unless the last order is no longer old.
+func (a *API) ReplaceDrainOrder(old, adopted string) { a.drainMark.CompareAndSwap(old, adopted) }
 
 // writeAdmission counts the writes in progress, so that a stopping region knows when its last one has ended.
 type writeAdmission struct {

@@ -335,6 +335,13 @@ create table synced (
     stable   text    not null default ''  -- see Session.UnsyncedLogsStableUpTo
 );
 
+-- What the region's next process must know, even on another machine: a drain, and a report of lost writes.
+create table region_note (
+    name    text   primary key,
+    value   text   not null,
+    changed bigint not null  -- in nanoseconds since 1970
+);
+
 -- The time up to which all writes of each region are applied here.
 create table completeness (
     region text primary key,

@@ -201,3 +201,8 @@ func (d *simStore) CountAsyncStandbys(context.Context) (int, error) { return 0, 
 
 // LastCommit implements node.Store. A simulated process keeps no record of its shutdown.
 func (d *simStore) LastCommit() store.LastCommit { return store.LastCommit{} }
+
+// MergeNote implements node.Store. It stores nothing.
+func (d *simStore) MergeNote(_ context.Context, _ string, ours store.Note) (store.Note, error) {
+	return ours, nil
+}
