@@ -104,6 +104,7 @@ func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
 		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
 		p.table.regions[p.regionIndex].upstream.formatVersion.Store(int64(format))
+		p.table.extendHoldDown(p.regionIndex, body, time.Now())
 		p.table.recordStaleness(p.regionIndex, reportsStale(resp.Header, body), time.Now())
 		if !stopping {
 			p.table.regions[p.regionIndex].lastReadyResponse.Store(&readyResponse{resp.Header, body})

@@ -135,6 +135,9 @@ func (r *Router) updateHealth(a *response, err error, begun time.Time) {
 	switch a.outcome {
 	case outcomeFinal, outcomeEscrowUnavailable:
 		r.table.recordClientResponse(a.index)
+		if a.minVector != nil && a.resp.StatusCode() < fasthttp.StatusMultipleChoices {
+			r.table.endHoldDown(a.destination)
+		}
 	case outcomeNotSent:
 		if errors.Is(err, errOverloaded) { // the router's own limit says nothing about the region's health
 			return

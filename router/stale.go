@@ -45,6 +45,34 @@ func (w *regionTable) recordStaleness(i int, stale bool, now time.Time) {
 	w.updateCurrentRegion(now)
 }
 
+// extendHoldDown keeps avoiding region i if it lacks writes of a stale region, and its response to /readyz says that it
+// cannot reach that region. Clients would otherwise move there and back after each hold-down.
+func (w *regionTable) extendHoldDown(i int, body []byte, now time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	var readiness struct {
+		Unreachable []string `json:"silent"`
+	}
+	if !now.Before(w.regions[i].avoidedForLagUntil) || json.Unmarshal(body, &readiness) != nil {
+		return
+	}
+	for _, r := range w.regions {
+		if r.isStale() && len(w.vectorsSeenByClients[r.name]) > 0 && slices.Contains(readiness.Unreachable, r.name) {
+			w.regions[i].avoidedForLagUntil = now.Add(w.cfg.HoldDown)
+		}
+	}
+}
+
+// endHoldDown lets clients leave a stale region for t, which has served a request that required all they have read.
+func (w *regionTable) endHoldDown(t destination) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.currentIndex >= 0 && w.regions[w.currentIndex].isStale() {
+		t.avoidedForLagUntil = time.Time{}
+		w.updateCurrentRegion(time.Now())
+	}
+}
+
 // mayIgnoreRouterVector reports whether a stale region may serve the request without the writes that this router has seen
 // elsewhere. The conditions of a batch need those writes, because not all of its keys may be pinned.
 func (f *proxyRequest) mayIgnoreRouterVector() bool {

@@ -34,12 +34,7 @@ func TestStale_ChoiceOfRegion(t *testing.T) {
 
 func TestStale_ARefusedConditionalWriteMovesTheClients(t *testing.T) {
 	s := newStage(t)
-	s.region["us"].set(func(a *actor) {
-		a.handler = func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("X-Stale", "true")
-			sendProblem(w, 503, "unavailable", "Nothing was written.")
-		}
-	})
+	s.region["us"].set(func(a *actor) { a.handler = refuseAsStale })
 	s.servedBy(s.do("PUT", "/profile/a", "1", "If-None-Match", "*"), "eu")
 	if got := s.current(); got != "eu" {
 		t.Errorf("clients are at %s, want eu", got)
@@ -55,4 +50,35 @@ func TestStale_IsReadFromTheReadinessOfOlderReleases(t *testing.T) {
 			t.Errorf("%s: stale is %t, want %t", body, got, want)
 		}
 	}
+}
+
+func TestStale_ClientsStayWhileNoPeerCanGetItsWrites(t *testing.T) {
+	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
+	table, now := s.router.table, time.Now()
+	keepLog(s, "us", "us=9")
+	keepLog(s, "ap", "us=8")
+	euLog := keepLog(s, "eu", "us=8")
+	s.servedBy(s.do("GET", "/counter/a", ""), "us")
+	table.recordStaleness(0, true, now)
+	s.do("GET", "/counter/a", "") // This moves the clients to eu, to ap, and back.
+	for range 4 {
+		now = now.Add(table.cfg.HoldDown / 2)
+		table.extendHoldDown(1, []byte(`{"silent":["us"]}`), now)
+		table.extendHoldDown(2, []byte(`{"silent":["us"]}`), now)
+		table.recordStaleness(0, true, now)
+		if got := s.current(); got != "us" {
+			t.Fatalf("clients are at %s, want us", got)
+		}
+	}
+	euLog.apply(t, "us=9")
+	s.region["us"].set(func(a *actor) { a.handler = refuseAsStale })
+	s.servedBy(s.do("POST", "/counter/a/incr", ""), "eu")
+	if got := s.current(); got != "eu" {
+		t.Errorf("clients are at %s, and would not read their write in eu", got)
+	}
+}
+
+func refuseAsStale(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("X-Stale", "true")
+	sendProblem(w, 503, "unavailable", "Nothing was written.")
 }
