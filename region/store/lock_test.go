@@ -84,7 +84,7 @@ func TestLock_OfAMachineLostDuringASnapshotEnds(t *testing.T) {
 	cfg, _ := hostedDatabase(t)
 	t.Parallel()
 	proxy, proxied := regiontest.NewDBProxy(t, cfg.DSN), cfg
-	proxied.DSN, proxied.SessionIdleTimeout = proxy.DSN, store.WriterIdleTimeout
+	proxied.DSN, proxied.SessionIdleTimeout = proxy.DSN+" password=x connect_timeout=20", store.WriterIdleTimeout
 	_, lost := openWithSession(t, proxied)
 	if _, err := lost.BeginSnapshotInstall(t.Context()); err != nil {
 		t.Fatal(err)
