@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/client/pangeahttp"
@@ -74,32 +75,35 @@ func loginKey(me, cookie string) string {
 func (v *visit) beginLogin(ctx context.Context, me string) error {
 	cookie := me + rand.Text()
 	v.setCookie("login", cookie)
-	return v.PutProfile(ctx, loginKey(me, cookie), v.Name, client.TTL(v.login))
+	v.logins, _ = v.db.Session("") // a new login needs no earlier writes
+	defer func() { v.setCookie("login_seen", v.logins.Seen()) }()
+	return v.logins.PutProfile(ctx, loginKey(me, cookie), v.Name, client.TTL(v.login))
 }
 
 func logOut(ctx context.Context, v *visit) (any, error) {
 	v.setCookie("login", "") // clear the cookie too, because a partitioned region still has the record
-	return message("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
+	return message("Goodbye."), v.logins.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")), client.With(client.Peer))
 }
 
-// authenticate identifies the logged-in user, if there is one.
-func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.Request) (*visit, error) {
-	v := &visit{shop: s, Session: pangeahttp.Session(r), w: w, r: r}
+// authenticate identifies the logged-in user, if there is one. A user whose login has not arrived logs in again.
+func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
+	v = &visit{shop: s, Session: pangeahttp.Session(r), w: w, r: r}
 	login := validLogin.FindStringSubmatch(v.cookie("login"))
-	if login == nil {
+	if v.logins, err = s.db.Session(v.cookie("login_seen")); err != nil || login == nil {
 		return v, nil
 	}
-	err := v.Profile(ctx, loginKey(login[1], login[0]), new(string))
-	if err == nil {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
+	defer cancel()
+	if err = v.logins.Profile(ctx, loginKey(login[1], login[0]), new(string)); err == nil {
 		v.me = login[1]
 	}
-	return v, ignoreError(err, client.ErrNotFound)
+	return v, ignoreError(ignoreError(err, client.ErrNotFound), client.ErrBehind)
 }
 
 // requireLogin refuses the action unless the visitor is logged in. It also tries to extend the login.
 func requireLogin(do action) action {
 	return func(ctx context.Context, v *visit) (any, error) {
-		if v.me == "" || errors.Is(v.Expire(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")), client.TTL(v.login)), client.ErrNotFound) {
+		if v.me == "" || errors.Is(v.logins.Expire(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")), client.TTL(v.login)), client.ErrNotFound) {
 			return nil, refusal("Please log in.")
 		}
 		return do(ctx, v)
@@ -114,7 +118,7 @@ func editAccount(ctx context.Context, v *visit) (any, error) {
 func erase(ctx context.Context, v *visit) (any, error) {
 	_, err := logOut(ctx, v)
 	id, failed := v.db.Erase(ctx, client.Subject{Prefixes: []string{v.me}, Keys: []string{"account/" + v.me}})
-	return object{"message": "We are erasing your data.", "erasure": id}, cmp.Or(err, ignoreError(failed, client.ErrNotAcknowledged))
+	return object{"message": "We are erasing your data.", "erasure": id}, cmp.Or(ignoreError(err, client.ErrNotAcknowledged), ignoreError(failed, client.ErrNotAcknowledged))
 }
 
 func showErasure(ctx context.Context, v *visit) (any, error) { return v.db.Erasure(ctx, v.form("id")) }

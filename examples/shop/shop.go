@@ -54,7 +54,7 @@ func (s *shop) routes() http.Handler {
 	} {
 		mux.Handle(pattern, s.serve(do))
 	}
-	withSession := pangeahttp.Middleware(s.db, pangeahttp.Config{})
+	withSession := pangeahttp.Middleware(s.db, pangeahttp.Config{CookieName: "seen"})
 	return http.MaxBytesHandler(http.NewCrossOriginProtection().Handler(withSession(mux)), 4<<10)
 }
 
@@ -73,9 +73,10 @@ func message(format string, a ...any) object { return object{"message": fmt.Spri
 type visit struct {
 	*shop
 	*client.Session
-	w  http.ResponseWriter
-	r  *http.Request
-	me string // the prefix of the visitor's keys, "person/ID/"; "" unless logged in
+	logins *client.Session // the session of the login record, which never accepts older data
+	w      http.ResponseWriter
+	r      *http.Request
+	me     string // the prefix of the visitor's keys, "person/ID/"; "" unless logged in
 }
 
 func (v *visit) form(name string) string { return v.r.FormValue(name) }

@@ -125,9 +125,11 @@ func cutOff(ada, bob *browser) {
 	ada.open(eu) // she travels
 	ada.shows("#message", "does not have your latest changes")
 	ada.shows("#cart", "^$")
-	ada.submit("logout", "Goodbye")
+	ada.submit("logout", "cannot confirm") // no second region has it
 	ada.submit("signup", "cannot confirm", "name", "eve", "email", "eve@example.com", "password", "third-secret")
 	ada.submit("login", "Welcome back", "name", "ada", "password", "first-secret")
+	// A login that cannot arrive does not prevent a new one.
+	post(ada.t, eu, "/login", "name=ada&password=first-secret", post(ada.t, us, "/login", "name=ada&password=first-secret", ""))
 }
 
 func heal(ada, bob *browser) {
