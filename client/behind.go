@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"errors"
 	"slices"
 	"strings"
@@ -16,10 +15,12 @@ type BehindPolicy string
 const (
 	// BehindFail fails the call with ErrBehind.
 	BehindFail BehindPolicy = "fail"
+	// BehindWait is like BehindFail, but retries until the call's deadline, so that a background job outlasts a restart.
+	BehindWait BehindPolicy = "wait"
 	// BehindStale lets a read return older data, and fails a write with ErrBehind. The session keeps its version vector.
 	// See Session.Stale.
 	BehindStale BehindPolicy = "stale"
-	// BehindReset clears the session's version vector, and repeats the call. See Session.WasReset.
+	// BehindReset repeats the call without the session's version vector, and clears that. See Session.WasReset.
 	BehindReset BehindPolicy = "reset"
 )
 
@@ -44,6 +45,7 @@ func (s *Session) WasReset() bool {
 
 // catchUp decides when a call stops waiting for a region to catch up with its session.
 type catchUp struct {
+	waits    bool          // the policy is BehindWait
 	timeout  time.Duration // Config.BehindTimeout; 0 if the session does not allow older data
 	deadline time.Time     // when the timeout ends; zero without a timeout, and until the first ErrBehind
 
@@ -67,24 +69,14 @@ func (c *catchUp) record(e *endpoint, begun time.Time, response request.Response
 
 // hasFailed reports whether the session is behind, given the endpoints that this pass has not tried.
 func (c *catchUp) hasFailed(untried []*endpoint) bool {
-	return c.refusal != nil && (!c.possible || hasPassed(c.deadline)) && !slices.ContainsFunc(untried, (*endpoint).isAvailable)
+	if c.waits || c.refusal == nil {
+		return false
+	}
+	return (!c.possible || hasPassed(c.deadline)) && !slices.ContainsFunc(untried, (*endpoint).isAvailable)
 }
 
 // hasPassed reports whether a deadline is set and has passed.
 func hasPassed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now().Before(deadline) }
-
-// mayWaitForPeers reports whether a region may need other regions to serve r. "Prefer: wait" limits that wait too.
-func mayWaitForPeers(r request.Request) bool {
-	if r.IsRead() {
-		return strings.HasPrefix(r.Path, "/handle/")
-	}
-	for _, class := range []string{"handle", "stock"} {
-		if strings.HasPrefix(r.Path, "/"+class+"/") || bytes.Contains(r.Body, []byte(`"op":"`+class+".")) {
-			return true
-		}
-	}
-	return r.Ack != "" && Ack(r.Ack) != Local
-}
 
 // isVectorRefused reports whether a region has refused the session's version vector, as it does if that names a region
 // of another world.

@@ -19,6 +19,7 @@ func TestOnBehind_AppliesOnlyIfNoAddressCanServe(t *testing.T) {
 		reset         bool
 	}{
 		"no region has the writes":    {[]string{ok, cutOff, ok}, []string{cutOff}, nil, true},
+		"the repeat is behind too":    {[]string{ok, cutOff}, []string{cutOff}, client.ErrBehind, false},
 		"the other is not ready":      {[]string{ok, cutOff, ok}, []string{away}, nil, true},
 		"the other has the writes":    {[]string{ok, cutOff}, []string{ok}, nil, false},
 		"the other catches up":        {[]string{ok, cutOff}, []string{behind, ok}, nil, false},
@@ -35,6 +36,13 @@ func TestOnBehind_AppliesOnlyIfNoAddressCanServe(t *testing.T) {
 				t.Errorf("got %v and the session %q (reset: %v), want %v (reset: %v)", err, s.Seen(), s.WasReset(), c.want, c.reset)
 			}
 		})
+	}
+}
+
+func TestOnBehind_WaitOutlastsAnUnreachableRegion(t *testing.T) {
+	s, _ := clientOf(t, client.Config{OnBehind: client.BehindWait}, serve(t, cutOff, ok).URL).Session("ap=7")
+	if _, err := s.Counter(t.Context(), "a"); err != nil || s.Seen() != "ap=7,us=1" {
+		t.Errorf("got %v and the session %q, want ap=7,us=1", err, s.Seen())
 	}
 }
 

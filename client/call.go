@@ -162,7 +162,7 @@ func (t *call) wrapBatchLineError(err error) error {
 // attempt sends the request to the endpoint e. A read times out after readTimeout, unless no other endpoint is left to
 // try. After ErrBehind the last endpoint gets that timeout once too, so that its silence leaves time for the BehindPolicy.
 func (t *call) attempt(ctx context.Context, e *endpoint, isLastEndpoint bool) (request.Response, attemptOutcome, error) {
-	t.request.NoWait = hasPassed(t.catchUp.deadline) && !mayWaitForPeers(t.request)
+	t.request.NoVectorWait = hasPassed(t.catchUp.deadline)
 	if t.canRetryInAnyRegion {
 		return t.attemptInAnyRegion(ctx, e)
 	}

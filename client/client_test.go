@@ -267,7 +267,7 @@ func TestNew_RefusesWhatCannotBeUsed(t *testing.T) {
 		{Addresses: []string{"http://127.0.0.1:8081"}, Ack: "everyone"},
 		{Addresses: []string{"http://127.0.0.1:8081"}, Timeout: -1},
 		{Addresses: []string{"http://127.0.0.1:8081"}, ReconnectTimeout: -1},
-		{Addresses: []string{"http://127.0.0.1:8081"}, OnBehind: "wait"},
+		{Addresses: []string{"http://127.0.0.1:8081"}, OnBehind: "ignore"},
 	} {
 		if _, err := client.New(cfg); err == nil {
 			t.Errorf("%+v is taken", cfg)

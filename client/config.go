@@ -101,8 +101,8 @@ func (c Config) withDefaults() (Config, error) {
 	if !c.Ack.valid() {
 		return c, fmt.Errorf("client: Ack is %q, want local, peer or all", c.Ack)
 	}
-	if c.OnBehind != "" && c.OnBehind != BehindFail && !c.OnBehind.allowsOlderData() {
-		return c, fmt.Errorf("client: OnBehind is %q, want fail, stale or reset", c.OnBehind)
+	if c.OnBehind != "" && c.OnBehind != BehindFail && c.OnBehind != BehindWait && !c.OnBehind.allowsOlderData() {
+		return c, fmt.Errorf("client: OnBehind is %q, want fail, wait, stale or reset", c.OnBehind)
 	}
 	for name, timeout := range map[string]time.Duration{"Timeout": c.Timeout, "ReconnectTimeout": c.ReconnectTimeout, "BehindTimeout": c.BehindTimeout} {
 		if timeout < 0 {

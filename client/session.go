@@ -77,6 +77,7 @@ func (s *Session) sendWithPolicy(ctx context.Context, t *call) (request.Response
 	policy, resets := cmp.Or(s.onBehind, s.client.cfg.OnBehind), s.resets
 	s.mu.Unlock()
 	if !policy.allowsOlderData() {
+		t.catchUp.waits = policy == BehindWait
 		return s.sendAndMerge(ctx, t)
 	}
 	ctx, cancel := s.client.withDefaultTimeout(ctx) // One deadline covers the repeat too.
@@ -87,16 +88,31 @@ func (s *Session) sendWithPolicy(ctx context.Context, t *call) (request.Response
 	switch {
 	case !errors.Is(err, ErrBehind) && !isVectorRefused(err):
 	case t.unknownOutcomeErr != nil, errors.Is(err, ErrUnknown): // A repeat could apply the write twice.
-	case policy == BehindReset && !errors.Is(err, context.Canceled): // Even if no time is left, the reset helps the next call.
+	case policy == BehindReset && ctx.Err() == nil:
+		*t = unsent
+		return s.repeatAndReset(ctx, t, resets)
+	case policy == BehindReset && !errors.Is(err, context.Canceled): // No time is left, but the reset helps the next call.
 		s.resetOnce(resets)
-		if ctx.Err() == nil {
-			*t = unsent
-			return s.sendAndMerge(ctx, t)
-		}
 	case t.request.IsRead() && ctx.Err() == nil:
 		s.stale.Store(true)
 		*t = unsent
 		return s.client.do(ctx, t)
+	}
+	return response, err
+}
+
+// repeatAndReset repeats a call without the version vector that the session had after the given number of resets, and then
+// clears that vector. It keeps the vector if the repeat is behind too, as an edit is whose base text no region has.
+func (s *Session) repeatAndReset(ctx context.Context, t *call, resets int) (request.Response, error) {
+	s.mu.Lock()
+	if s.resets != resets { // A concurrent call has reset the session, and may have written since.
+		t.request.MinVector = s.versionVector.String()
+	}
+	s.mu.Unlock()
+	response, err := s.client.do(ctx, t)
+	if !errors.Is(err, ErrBehind) {
+		s.resetOnce(resets)
+		s.mergeVector(cmp.Or(response.HeaderVector, response.Vector))
 	}
 	return response, err
 }

@@ -73,7 +73,7 @@ func runErase(ctx context.Context, c *cli.Command, topo *topology.Topology) erro
 
 // newRegionClient returns a client that contacts only the named region, or any region if the name is empty.
 func newRegionClient(topo *topology.Topology, regionName string) (*client.Client, error) {
-	cfg := client.Config{HTTP: trust.NewUnproxiedClient(topo), ReconnectTimeout: terminal.ReconnectTimeout}
+	cfg := terminal.WaitForRestarts(client.Config{HTTP: trust.NewUnproxiedClient(topo)})
 	for _, r := range topo.Regions {
 		if regionName == "" || r.Name == regionName {
 			cfg.Addresses = append(cfg.Addresses, "http://"+r.HTTP)

@@ -14,9 +14,11 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ReconnectTimeout is the client.Config.ReconnectTimeout of commands. It never ends, so that a write waits for a restarting
-// region until the call's deadline.
-const ReconnectTimeout = time.Duration(math.MaxInt64)
+// WaitForRestarts returns cfg with the settings that make a call wait for a restarting region until the call's deadline.
+func WaitForRestarts(cfg client.Config) client.Config {
+	cfg.ReconnectTimeout, cfg.OnBehind = math.MaxInt64, client.BehindWait
+	return cfg
+}
 
 // ConnectionFlags returns the flags that Config reads.
 func ConnectionFlags() []cli.Flag {
@@ -31,7 +33,7 @@ func ConnectionFlags() []cli.Flag {
 
 // Config returns the configuration of a client for --address or, without it, for the regions of topology.yaml.
 func Config(c *cli.Command) (client.Config, error) {
-	cfg := client.Config{CAFile: c.String("ca"), Token: strings.TrimSpace(os.Getenv(trust.TokenEnvVar)), ReconnectTimeout: ReconnectTimeout}
+	cfg := WaitForRestarts(client.Config{CAFile: c.String("ca"), Token: strings.TrimSpace(os.Getenv(trust.TokenEnvVar))})
 	for address := range strings.FieldsSeq(strings.ReplaceAll(c.String("address"), ",", " ")) {
 		switch {
 		case strings.Contains(address, "://"):
@@ -51,7 +53,7 @@ func Config(c *cli.Command) (client.Config, error) {
 		return cfg, fmt.Errorf("%w; or name a region or router with --address URL", err)
 	}
 	transport := &http.Transport{MaxIdleConnsPerHost: 16, IdleConnTimeout: 15 * time.Second}
-	cfg = client.Config{HTTP: trust.NewCLIAccess(topo).Client(transport), ReconnectTimeout: ReconnectTimeout}
+	cfg = WaitForRestarts(client.Config{HTTP: trust.NewCLIAccess(topo).Client(transport)})
 	if name != "" {
 		r, err := topo.Region(name)
 		cfg.Addresses = []string{"http://" + r.HTTP}

@@ -52,7 +52,10 @@ func (r Request) Open(ctx context.Context, client *http.Client, baseURL string) 
 	if r.IfMatch || r.IfMatchETag != "" {
 		req.Header.Set("If-Match", cmp.Or(quoteETag(r.IfMatchETag), "*"))
 	}
-	if r.WaitSeconds > 0 || r.NoWait {
+	if r.NoVectorWait {
+		req.Header.Add("Prefer", "vector-wait=0")
+	}
+	if r.WaitSeconds > 0 {
 		req.Header.Add("Prefer", "wait="+strconv.Itoa(r.WaitSeconds))
 	}
 	if r.PreferMinimalResponse {

@@ -27,7 +27,7 @@ type Request struct {
 	IdempotencyKey        string // Idempotency-Key: a region applies only the first write with this key
 	Region                string // X-Only-Region: the only region that may perform the write
 	WaitSeconds           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
-	NoWait                bool   // Prefer: wait=0, unless WaitSeconds is set
+	NoVectorWait          bool   // Prefer: vector-wait=0: the region does not wait for MinVector
 	PreferMinimalResponse bool   // Prefer: return=minimal: the response to a write may omit the body
 	Expires               string // X-Expires: the record's expiry in RFC 3339 format, a duration, or "never"
 	IfMatch               bool   // If-Match: *: the write is refused unless the record exists

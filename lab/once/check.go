@@ -139,7 +139,7 @@ func (s *shop) stateOfOrder(n int, records recordsByRef) orderState {
 
 // listRecords reads the shop's records from region, without failing over to another region.
 func (s *shop) listRecords(ctx context.Context, region string) (recordsByRef, error) {
-	c, err := client.New(client.Config{Addresses: []string{s.Topology.URLs()[region]}, Timeout: time.Minute})
+	c, err := client.New(client.Config{Addresses: []string{s.Topology.URLs()[region]}, Timeout: time.Minute, OnBehind: client.BehindWait})
 	if err != nil {
 		return nil, err
 	}

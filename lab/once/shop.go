@@ -56,7 +56,7 @@ func (s *shop) connectAndFillCarts(ctx context.Context) error {
 	for i := range addresses {
 		c, err := client.New(client.Config{
 			Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Observe: markIfBlockedByReservation,
-			Timeout: time.Minute, ReconnectTimeout: time.Minute,
+			Timeout: time.Minute, ReconnectTimeout: time.Minute, OnBehind: client.BehindWait,
 		})
 		if err != nil {
 			return err
