@@ -23,7 +23,6 @@ type Config struct {
 	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
 	StoreDir     string // directory for the region's stream; unused with an external NATS cluster
 	DrainFile    string // file that keeps a drain across restarts. Defaults to none
-	ShutdownFile string // file in which a process leaves its last commit to the next. Defaults to none
 
 	MaxConnections int // limit of connections to the database. Defaults to store.DefaultConnections
 	CacheBytes     int // size of the row cache. Defaults to rowcache.DefaultBytes

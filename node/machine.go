@@ -52,7 +52,6 @@ type Store interface {
 	CountAsyncStandbys(ctx context.Context) (int, error)
 	Problems() []region.Problem
 	MergeNote(ctx context.Context, name string, ours store.Note) (store.Note, error)
-	LastCommit() store.LastCommit
 	Address() string
 	WhyUnreadable() string
 	Close()

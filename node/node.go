@@ -132,11 +132,7 @@ func (n *Node) RunUntil(ctx, serving context.Context) error {
 		ctx, cancel := context.WithCancel(ctx)
 		g.Add(func() error { return loop(ctx) }, func(error) { cancel() })
 	}
-	if err := g.Run(); err != nil {
-		return err
-	}
-	n.writeShutdownRecord()
-	return nil
+	return g.Run()
 }
 
 // Resign hands the leadership for this region's handles to other regions, so that a shutdown does not interrupt claims.

@@ -54,8 +54,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.OpenStore(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, EntriesPerPartition: n.cfg.LogEntriesPerPartition,
 		MaxConnections: n.cfg.MaxConnections, CacheBytes: n.cfg.CacheBytes, SessionIdleTimeout: store.WriterIdleTimeout, Registerer: n.registry, Logger: n.cfg.Logger,
-		LastCommitAtShutdown: n.takeShutdownRecord(),
-		MaxPartitionBytes:    max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // keep partitions small, because retention can never drop a log's newest partition
+		MaxPartitionBytes: max(n.cfg.Topology.Retention.MaxBytesPerPeer/16, 2<<20), // keep partitions small, because retention can never drop a log's newest partition
 	})
 	return err
 }

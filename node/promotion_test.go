@@ -23,7 +23,6 @@ func promotableShop(t *testing.T) (w *regiontest.World, proxy *regiontest.DBProx
 		Regions: []string{"us", "eu"}, OwnPostgresRegion: "us", Pins: region.Pins{"gdpr:": "us"}, ManualStart: true,
 		AdjustConfig: func(c *node.Config) {
 			if c.Region == "us" {
-				c.ShutdownFile = c.StoreDir + ".shutdown"
 				c.DSN, c.Logger = proxy.DSN, slog.New(slog.NewTextHandler(log, nil))
 			}
 		},

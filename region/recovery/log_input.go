@@ -44,8 +44,6 @@ type LogInput struct {
 	StreamID, StoredStreamID string
 	// MoveReason says how the database's identity differs from the stored one, as after a failover, or is "".
 	MoveReason string
-	// PromotedSinceShutdown is true if the database is a promoted standby with all commits of the process that has just stopped.
-	PromotedSinceShutdown bool
 	// Rollback is a newly found sign of a database rollback, if any.
 	Rollback Rollback
 	// Stream is the result of comparing the region's stream with the database. It must be set for the events Tick and

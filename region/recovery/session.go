@@ -23,9 +23,6 @@ const maxStreamRetries = 5
 // Lost commits force a new epoch even if no peer or stream has them. The shipper may still publish the lost entries
 // from memory, and the commits may have included votes or sales.
 func (l *LogMachine) openSession(in LogInput) {
-	if l.ownSessions == nil && in.PromotedSinceShutdown { // No flag is trusted, so only all peers together can confirm the stock.
-		l.ownSessions, l.checkedFlags = []uuid.UUID{in.LastWriterSession}, &PersistedFlags{}
-	}
 	regressed := in.Progress.CommitCount < l.progressAtLastSessionClose.CommitCount
 	intact := slices.Contains(l.ownSessions, in.LastWriterSession) && in.Rollback.Reason == "" && !regressed
 	if !intact {
@@ -63,11 +60,6 @@ func (l *LogMachine) closeSession(in LogInput) {
 		flags := in.StoredFlags
 		l.checkedFlags = &flags
 	}
-}
-
-// ClosedWithVerifiedEscrow reports whether the last session ended with a database that had all sales.
-func (l LogMachine) ClosedWithVerifiedEscrow() bool {
-	return l.checkedFlags != nil && l.checkedFlags.EscrowVerified && !l.State.RollbackDetected()
 }
 
 // postponeStreamCheck reports whether the log stays unchecked for now, because an unreadable stream is the only sign of

@@ -31,7 +31,6 @@ func TestLog_AMovedDatabaseKeepsItsStockOnlyIfItIsComplete(t *testing.T) {
 	closed := running.close(1, 10)
 	lostFlag := process{running.after(recovery.LogInput{Event: recovery.RegionRemoved}).close(1, 10).log, started.stored}
 	rolledBack := running.after(recovery.LogInput{Event: recovery.Tick, Rollback: recovery.Rollback{Reason: "detected"}})
-	restarted := started.after(recovery.LogInput{Event: recovery.SessionOpened, MoveReason: "moved", PromotedSinceShutdown: true})
 	none := recovery.PeerSurvey{DoneWaiting: true}
 	one := recovery.PeerSurvey{DoneWaiting: true, Records: []recovery.PeerRecord{{AcknowledgesThisProcess: true}}}
 	all := recovery.PeerSurvey{DoneWaiting: true, Records: one.Records, AllPeersAccountedFor: true}
@@ -49,8 +48,6 @@ func TestLog_AMovedDatabaseKeepsItsStockOnlyIfItIsComplete(t *testing.T) {
 		"twice, and a peer is away":     {closed.openMoved(2, 1, 10).close(2, 11).openMoved(3, 2, 11), one, "verifying true true"},
 		"all peers are away":            {closed.openMoved(2, 1, 10), none, "verifying false false"},
 		"without a cleared flag":        {lostFlag.openMoved(2, 1, 10), one, "verifying false true"},
-		"after a shutdown":              {restarted, all, continues},
-		"after a shutdown, a peer away": {restarted, one, "verifying false true"},
 		"older":                         {closed.openMoved(2, 1, 9), all, frozen},
 		"older, then half open":         {closed.openMoved(2, 1, 9).openMoved(3, 2, 10), all, frozen},
 		"a fork of equal length":        {closed.openMoved(2, 1, 10).close(2, 11).openMoved(3, 1, 11), all, frozen},

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-
-	"github.com/google/uuid"
 )
 
 // databaseIdentityExprs are SQL expressions that identify a database, most precise first. The first one that the server
@@ -39,7 +37,7 @@ func (w *Session) checkDatabaseIdentity(ctx context.Context) (err error) {
 		w.databaseMismatchReason = "the database is marked as an older copy"
 	case err == nil && !sameDatabase(was, is):
 		w.databaseMismatchReason = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
-		w.databaseMoved, w.onlyTimelineChanged = true, sameDatabase(withoutTimeline(was), is)
+		w.databaseMoved = true
 	}
 	if err == nil {
 		err = w.checkLastVote(ctx)
@@ -51,9 +49,9 @@ func (w *Session) checkDatabaseIdentity(ctx context.Context) (err error) {
 // all commits of the writer, because the election saves its votes on another connection (I10). An unchanged identity
 // does not rule that out, because some servers hide their timeline.
 func (w *Session) checkLastVote(ctx context.Context) error {
-	saved := w.store.savedVoteRevision.Load()
-	err := w.conn.QueryRow(ctx, "select coalesce(max(cycle), 0) from vote").Scan(&w.voteRevisionAtOpen)
-	if err == nil && w.voteRevisionAtOpen < saved {
+	var lost bool
+	err := w.conn.QueryRow(ctx, "select coalesce(max(cycle), 0) < $1 from vote", w.store.savedVoteRevision.Load()).Scan(&lost)
+	if lost {
 		w.databaseMismatchReason, w.databaseMoved = "the database lacks the region's last vote", false
 	}
 	return err
@@ -69,32 +67,6 @@ func sameDatabase(was, is string) bool {
 		}
 	}
 	return true
-}
-
-func withoutTimeline(identity string) string {
-	system, rest, _ := strings.Cut(identity, "/")
-	_, objects, _ := strings.Cut(rest, "/")
-	return system + "//" + objects
-}
-
-// LastCommit identifies the last durable commit and the last vote of a process.
-type LastCommit struct {
-	Session      uuid.UUID `json:"session"`
-	Count        int64     `json:"count"`
-	VoteRevision int64     `json:"vote_revision"`
-}
-
-// LastCommit returns what a complete copy of the database must contain. It runs no query.
-func (s *Store) LastCommit() LastCommit {
-	last := s.lastDurable.Load()
-	return LastCommit{last.sessionID, last.commitCount, s.savedVoteRevision.Load()}
-}
-
-// PromotedSinceShutdown reports whether the database is a promoted standby that contains Config.LastCommitAtShutdown, and
-// no commit of a later session. A restored dump does not count.
-func (w *Session) PromotedSinceShutdown() bool {
-	last := w.store.cfg.LastCommitAtShutdown
-	return w.onlyTimelineChanged && w.previousSessionID == last.Session && w.commitCountAtOpen >= last.Count && w.voteRevisionAtOpen >= last.VoteRevision
 }
 
 // DatabaseMismatchReason returns why the database appears to have been replaced or restored, or "" if it does not.

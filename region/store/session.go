@@ -53,8 +53,6 @@ type Session struct {
 	databaseIdentitySQL    string    // SQL expression that identifies the database, using only functions that this server permits
 	databaseMismatchReason string    // why the database appears to have been replaced, or ""
 	databaseMoved          bool      // whether a changed identity is the only such reason
-	onlyTimelineChanged    bool      // whether that change is the one of a promotion
-	voteRevisionAtOpen     int64
 	streamID               string
 	hadStockAtOpen         bool
 	rollbackSuspicion      region.RollbackSuspicion

@@ -45,9 +45,6 @@ type Config struct {
 	// Zero means no limit.
 	SessionIdleTimeout time.Duration
 
-	// LastCommitAtShutdown is the Store.LastCommit of a process that has just stopped, or zero.
-	LastCommitAtShutdown LastCommit
-
 	// Registerer and Logger may be nil.
 	Registerer prometheus.Registerer
 	Logger     *slog.Logger

@@ -17,18 +17,6 @@ type reportedRollback struct {
 	log crdt.Origin // the region's current log when the rollback was noticed
 }
 
-func (r reportedRollback) appliesTo(log crdt.Origin) bool {
-	return r.log == log || r.HighestKnownEpoch > log.Epoch
-}
-
-// StoppedWithAllSales reports whether the database was known to have all sales when Run returned. Call it only after that.
-func (w *Writer) StoppedWithAllSales() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	local := w.tracker.Local()
-	return local != nil && w.ownLogRecovery.ClosedWithVerifiedEscrow() && !w.reportedRollback.appliesTo(local.Origin)
-}
-
 // ReportRollback notifies the writer that the database was rolled back while it wrote the given log. At its next tick,
 // the writer starts an epoch above the given one. A report that a newer epoch has made obsolete is ignored.
 func (w *Writer) ReportRollback(log crdt.Origin, epoch uint32, reason string) {
@@ -45,7 +33,7 @@ func (w *Writer) findRollback(ctx context.Context, records []recovery.PeerRecord
 	w.mu.Lock()
 	reported, head := w.reportedRollback, w.session.Head()
 	w.mu.Unlock()
-	if reported.appliesTo(head.Origin) {
+	if reported.log == head.Origin || reported.HighestKnownEpoch > head.Origin.Epoch {
 		return reported.Rollback, nil
 	}
 	for _, r := range records {

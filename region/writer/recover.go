@@ -23,7 +23,7 @@ func (w *Writer) recoveryInput(event recovery.LogEvent, s Session, view position
 		CaughtUp: view.CaughtUpSinceOpen(), DiskFull: !w.disk.fullSince.IsZero(), StreamID: w.cfg.StreamID(), StoredStreamID: s.StreamID(),
 	}
 	if s.DatabaseMoved() {
-		in.MoveReason, in.PromotedSinceShutdown = s.DatabaseMismatchReason(), s.PromotedSinceShutdown()
+		in.MoveReason = s.DatabaseMismatchReason()
 	} else {
 		in.Rollback.Reason = s.DatabaseMismatchReason()
 	}

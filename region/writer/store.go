@@ -38,7 +38,6 @@ type Session interface {
 	PreviousSessionID() uuid.UUID
 	DatabaseMismatchReason() string
 	DatabaseMoved() bool
-	PromotedSinceShutdown() bool
 	IsReadOnly() bool
 	AdoptDatabase(ctx context.Context) error
 	StreamID() string

@@ -211,4 +211,3 @@ func (s *writerSession) Membership() region.World                      { return 
 func (s *writerSession) Head() store.LogHead                           { return s.logHead }
 func (s *writerSession) Positions() map[crdt.Origin]region.LogProgress { return s.logPositions }
 func (s *writerSession) IsReadOnly() bool                              { return false }
-func (s *writerSession) PromotedSinceShutdown() bool                   { return false }

@@ -199,9 +199,6 @@ func (d *simStore) Problems() []region.Problem { return nil }
 // CountAsyncStandbys implements node.Store.
 func (d *simStore) CountAsyncStandbys(context.Context) (int, error) { return 0, nil }
 
-// LastCommit implements node.Store. A simulated process keeps no record of its shutdown.
-func (d *simStore) LastCommit() store.LastCommit { return store.LastCommit{} }
-
 // MergeNote implements node.Store. It stores nothing.
 func (d *simStore) MergeNote(_ context.Context, _ string, ours store.Note) (store.Note, error) {
 	return ours, nil

@@ -107,7 +107,6 @@ func loadConfig(ctx context.Context, c *cli.Command, log *slog.Logger) (cfg node
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
-		ShutdownFile:  filepath.Join(dataDir, "shutdown"),
 		ClockSkewFile: c.String("clock-skew-file"), DrainFile: filepath.Join(dataDir, "drain"), RequirePeer: c.Bool("require-peer"), Logger: log,
 	}
 	cfg.AllowAsyncStandbys = c.Bool("allow-async-standbys")
