@@ -53,11 +53,12 @@ func (s *Store) queryErasable(ctx context.Context, sql string, spans []region.Ke
 }
 
 // findErasableSQL returns a query for the keys to erase, each with a flag that says whether to write a deletion. The
-// flag is false only for a record that is already deleted, has a tombstone, and has no expiry time.
+// flag is false only for a record that is already deleted, has a tombstone, and has no expiry time. Without
+// OFFSET 0, a plan for an empty table may evaluate EXISTS by hashing all of its keys.
 func (l *tableLayout) findErasableSQL() string {
 	lifecycle := fmt.Sprintf("life where class = '%s'", l.class)
-	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
-			or (%[3]s) is not null or not exists (select from %[2]s and key = found)
+	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found offset 0)
+			or (%[3]s) is not null or not exists (select from %[2]s and key = found offset 0)
 		from (%[4]s union %[5]s order by 1 limit $4) page order by 1`,
 		l.selectKeysSQL, lifecycle, l.expirySQL("found"), valuesInKeyRangesSQL(l.storedKeysSQL()+" where true", "key", "$1", "$2"), valuesInKeyRangesSQL(lifecycle, "key", "$1", "$2"))
 }

@@ -23,7 +23,7 @@ type FieldTombstone struct {
 // row.
 const selectFieldTombstones = `(
 	select key, field, stamp, origin, seq, ordinal,
-		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereSoftDeleteMarker + `) or
+		exists (select from life where class = 'prefs' and life.key = p.key and ` + whereSoftDeleteMarker + ` offset 0) or
 		not exists (select from prefs_field q where q.key = p.key and q.field > p.field offset 0)
 		and not exists (select from prefs_field q where q.key = p.key and not q.removed offset 0)
 	from prefs_field p where removed and (key, field) > ($1, $2) order by key, field limit $3
