@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import time
 from copy import deepcopy
 from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
@@ -30,7 +31,7 @@ class FullRegion(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(b'{"type":"/problems/unavailable"}')
 
-    do_GET = do_PUT = do_POST = respond  # noqa: N815
+    do_GET = do_PUT = do_PATCH = do_POST = respond  # noqa: N815
 
 
 @pytest.fixture
@@ -132,6 +133,45 @@ def test_sessions_and_cookies_of_release_0_4_work_and_can_be_ended():
     assert list(map(user_of, browsers)) == ["ada"] * 2
     end_sessions(4)
     assert list(map(user_of, browsers)) == ["AnonymousUser"] * 2
+
+
+def test_a_session_that_release_0_4_has_extended_can_be_ended(db, monkeypatch):
+    browser = logged_in(5)
+    # The session has outlived its entry in the user's list.
+    db.delete("profile", next(db.list("profile", user_prefix(5))).key)
+    later = time.time() + settings.SESSION_COOKIE_AGE + 1
+    monkeypatch.setattr(time, "time", lambda: later)
+    assert user_of(browser) == "ada"
+    end_sessions(5)
+    assert user_of(browser) == "AnonymousUser"
+
+
+@pytest.mark.parametrize("user", [{}, {"_auth_user_id": "6"}], ids=["anonymous", "user"])
+def test_a_session_holds_64_kib(user):
+    class Padded(SessionStore):
+        def encode(self, data):
+            return json.dumps(data).encode().hex().ljust(64 * 1024 - len('{"data":"","live":true}'))
+
+        def decode(self, text):
+            return json.loads(bytes.fromhex(text))
+
+    store = Padded()
+    for page in range(2):
+        store.update(user | {"page": page})
+        store.save()
+        assert Padded(store.session_key)["page"] == page
+    end_sessions(6)
+    assert store.exists(store.session_key) == (not user)
+
+
+def test_a_subclass_chooses_the_keys_and_cannot_reuse_one():
+    class Fixed(SessionStore):
+        def _get_new_session_key(self):
+            return "always-the-same"
+
+    Fixed().create()
+    with pytest.raises(CreateError):
+        Fixed().create()
 
 
 def test_a_session_is_created_in_the_next_region_if_one_refuses_writes(region, full_region):

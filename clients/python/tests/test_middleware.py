@@ -10,6 +10,7 @@ from django.test import Client as Browser
 from django.test import modify_settings, override_settings
 
 import pangea
+from pangea.errors import _problem
 
 pytestmark = pytest.mark.usefixtures("site")
 
@@ -67,6 +68,12 @@ def test_an_outage_gets_503_in_a_view_a_save_or_other_middleware(closed_address)
             wsgi.cookies["sessionid"] = asgi.cookies["sessionid"] = "x" * 32
             responses += [wsgi.get("/me"), asyncio.run(asgi.get("/me"))]
     assert [(r.status_code, r.get("Retry-After")) for r in responses] == [(503, "1")] * 4
+
+
+@pytest.mark.parametrize("status", [502, 504])
+def test_a_read_that_fails_at_a_gateway_gets_503(status):
+    read = mock.Mock(side_effect=_problem({"type": "", "status": status, "detail": "No response."}))
+    assert Browser().get("/call", call=read).status_code == 503
 
 
 def test_a_subclass_chooses_the_cookie_and_the_responses():

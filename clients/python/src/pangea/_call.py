@@ -183,6 +183,7 @@ class Call:
         if not self.request.write:
             return
         self.in_doubt = True
+        self.catch_up = CatchUp(self.scope.behind_timeout)  # Earlier refusals must not prevent the retry.
         self._remember(endpoint)
         if not self.request.anywhere:
             self.bound = endpoint

@@ -39,7 +39,7 @@ class BaseSession:
     @property
     def was_reset(self) -> bool:
         """Whether the policy "reset" has made the session forget what it had seen."""
-        return self._scope.vector.was_reset
+        return self._scope.vector.resets > 0
 
     def reset(self) -> None:
         """Forget what the session has seen, so that reads may return older data."""

@@ -30,7 +30,7 @@ class Scope:
         return time.monotonic() + self.timeout
 
     async def call(self, request: Request, deadline: float | None = None) -> Reply:
-        deadline = deadline or self.deadline()
+        deadline, resets = deadline or self.deadline(), self.vector.resets
         try:
             return await Call(self, request, deadline).run()
         except ProblemError as error:  # A write that may have been made raises UnknownOutcomeError instead.
@@ -38,8 +38,7 @@ class Scope:
             if not repeats or request.stream or not is_behind(error):
                 raise
             if self.on_behind == "reset":
-                self.vector.clear()
-                self.vector.was_reset = True
+                self.vector.reset(resets)
             if time.monotonic() >= deadline:
                 raise
         if self.on_behind == "reset":

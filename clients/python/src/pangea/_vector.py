@@ -26,7 +26,7 @@ class Vector:
         self._lock = threading.RLock()
         self._logs = _parse(text)
         self.stale = False  # a read was repeated without the vector
-        self.was_reset = False  # a call was repeated after it cleared the vector
+        self.resets = 0  # how often the policy "reset" has cleared the vector
 
     def __str__(self) -> str:
         with self._lock:
@@ -45,3 +45,10 @@ class Vector:
     def clear(self) -> None:
         with self._lock:
             self._logs.clear()
+
+    def reset(self, known_resets: int) -> None:
+        """Clear the vector, unless a concurrent call has done so. The vector may then have that call's write."""
+        with self._lock:
+            if self.resets == known_resets:
+                self.clear()
+                self.resets += 1

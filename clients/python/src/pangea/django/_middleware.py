@@ -41,8 +41,8 @@ def _status(error: errors.PangeaError) -> int | None:
     match error:
         case errors.UnknownOutcomeError() | errors.NotAcknowledgedError():
             return 504
-        case errors.UnreachableError() | errors.ProblemError(status=429 | 503):
-            return 503
+        case errors.UnreachableError() | errors.ProblemError(status=429 | 502 | 503 | 504):
+            return 503  # After 502 or 504, a write would have an unknown outcome.
         case errors.TakenError() | errors.SoldOutError() | errors.ConditionError():
             return 409
         case errors.NotFoundError():

@@ -1,5 +1,6 @@
 """A session engine for Django, and the middleware that lets a session follow its user across regions."""
 
+import time
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
@@ -16,10 +17,11 @@ from ._keys import digest, ended_key, record_key, user_prefix
 from ._logout import write_durably
 
 _USER_ID = "_auth_user_id"
+_MAX_BATCHED_BYTES = 63 * 1024  # A line of a batch has the limit of a body, but also holds the key and options.
 
 
 class SessionStore(SessionBase):  # type: ignore[misc]
-    """A session in a prefs record with the fields "data", "live" and, if it is in its user's list, "listed".
+    """A session in a prefs record with the fields "data", "live" and "listed", the time when it leaves its user's list.
 
     Only the creation writes "live". A deletion wins over concurrent saves, except those of a region that restarted
     while it was cut off. Such a save brings back "data" but not "live", so the log-out still wins.
@@ -53,7 +55,8 @@ class SessionStore(SessionBase):  # type: ignore[misc]
         if not fields or not fields.get("live"):
             return None
         data = dict(self.decode(fields["data"]))
-        if _USER_ID in data and not fields.get("listed") and self._db.profile(ended_key(data[_USER_ID])):
+        listed = fields.get("listed", 0) > time.time()  # Release 0.4.0 extends a session, but not its entry.
+        if _USER_ID in data and not listed and self._db.profile(ended_key(data[_USER_ID])):
             self._abandon()
             return None
         return data
@@ -66,9 +69,13 @@ class SessionStore(SessionBase):  # type: ignore[misc]
     def exists(self, session_key: str | None) -> bool:
         return bool(session_key and (self._db.prefs(record_key(session_key)) or {}).get("live"))
 
-    def create(self) -> None:
+    def _get_new_session_key(self) -> str:
         # A key of 165 random bits needs no condition, which would keep the write in one region.
-        self._session_key = self._unused_key = get_random_string(32, VALID_KEY_CHARS)
+        self._unused_key = str(get_random_string(32, VALID_KEY_CHARS))
+        return self._unused_key
+
+    def create(self) -> None:
+        self._session_key = self._get_new_session_key()
         try:
             self.save(must_create=True)
         finally:
@@ -80,21 +87,25 @@ class SessionStore(SessionBase):  # type: ignore[misc]
         if self.session_key is None:
             return self.create()
         try:
-            with suppress(NotAcknowledgedError):  # The session is stored, and its vector leads to that region.
-                self._db.atomic(self._writes(data, must_create))
+            self._write(data, must_create)
         except ConditionError as error:
             raise (CreateError if must_create else UpdateError) from error
 
-    def _writes(self, data: dict[str, Any], must_create: bool) -> Batch:
+    def _write(self, data: dict[str, Any], must_create: bool) -> None:
+        """Write the session. It needs no acknowledgement, since its vector leads to the region that has it."""
         key, expiry = record_key(self.session_key), self.get_expiry_date().astimezone()
-        batch, fields = Batch(), {"data": self.encode(data)}
+        fields: dict[str, Any] = {"data": self.encode(data)} | ({"live": True} if must_create else {})
+        if_absent, if_exists = must_create and self.session_key != self._unused_key, not must_create
+        if _USER_ID not in data or len(fields["data"]) > _MAX_BATCHED_BYTES:
+            with suppress(NotAcknowledgedError):
+                self._db.patch_prefs(key, fields, expires=expiry, if_absent=if_absent, if_exists=if_exists)
+            fields, if_absent, if_exists = {}, False, True
         if _USER_ID in data:
-            fields["listed"] = True
+            fields["listed"] = int(expiry.timestamp())
+            batch = Batch().patch_prefs(key, fields, expires=expiry, if_absent=if_absent, if_exists=if_exists)
             batch.put_profile(user_prefix(data[_USER_ID]) + digest(self.session_key), True, expires=expiry)
-        if must_create:
-            may_exist = self.session_key != self._unused_key
-            return batch.patch_prefs(key, fields | {"live": True}, expires=expiry, if_absent=may_exist)
-        return batch.patch_prefs(key, fields, expires=expiry, if_exists=True)
+            with suppress(NotAcknowledgedError):
+                self._db.atomic(batch)
 
     def delete(self, session_key: str | None = None) -> None:
         if key := session_key or self.session_key:
