@@ -36,7 +36,7 @@ type proxy struct {
 	url, target string
 	transport   *http.Transport
 	requests    atomic.Int64       // without health checks
-	noWait      atomic.Int64       // the requests with Prefer: wait=0
+	noWait      atomic.Int64       // the requests with Prefer: vector-wait=0
 	crashes     chan time.Duration // each value closes the port and all connections for that long
 
 	mu    sync.Mutex
@@ -108,7 +108,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path != "/healthz" && r.URL.Path != "/readyz" {
 		p.requests.Add(1)
 	}
-	if strings.Contains(strings.Join(r.Header.Values("Prefer"), ","), "wait=0") {
+	if strings.Contains(strings.Join(r.Header.Values("Prefer"), ","), "vector-wait=0") {
 		p.noWait.Add(1)
 	}
 	body, err := io.ReadAll(r.Body)

@@ -192,7 +192,7 @@ func (p *player) checkCall(s step) error {
 func (p *player) checkRequests(s step) error {
 	for name, want := range s.SentNoWait {
 		if got := p.proxies[name].noWait.Load(); got != int64(want) {
-			return fmt.Errorf("%s got %d requests with Prefer: wait=0, want %d", name, got, want)
+			return fmt.Errorf("%s got %d requests with Prefer: vector-wait=0, want %d", name, got, want)
 		}
 	}
 	for name, want := range s.Sent {

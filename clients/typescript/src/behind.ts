@@ -4,6 +4,7 @@ import { isProblem, type ProblemError } from "./errors.js";
 import type { Context, Request } from "./exchange.js";
 import type { OnBehind } from "./options.js";
 import { wasInterrupted } from "./transport.js";
+import { Vector } from "./vector.js";
 
 /** A session's policy, and what it has caused so far. */
 export interface Policy {
@@ -20,12 +21,12 @@ export function newPolicy(onBehind: OnBehind = "fail"): Policy {
 
 /** Decides how long one call waits for the regions to catch up with its session, and applies the session's policy. */
 export class CatchUp {
-  /** The call is a read that goes on without the session's vector. */
-  stale = false;
   /** The latest refusal of the session's vector. */
   refusal?: ProblemError;
   readonly #onBehind: OnBehind;
-  #knownResets: number;
+  readonly #knownResets: number;
+  /** Stands in for the session's vector while the call is repeated. */
+  #repeatVector?: Vector;
   #waitingSince = Infinity;
   #round = { refused: false, unreachable: false, mayServe: false };
 
@@ -54,12 +55,17 @@ export class CatchUp {
     return (unreachable && !mayServe) || (refused && this.#left === 0);
   }
 
-  /** The Prefer header of the next attempt. A request that needs other regions keeps its wait, which also covers them. */
+  /** The Prefer header of the next attempt. */
   get prefer(): string | undefined {
-    const { write, path, body = "", headers: { prefer, "x-ack": ack = "local" } = {} } = this.request;
-    if (this.#left > 0 || ack !== "local" || /^\/handle\/(?!.*\?consistency=)/.test(path)) return prefer;
-    if (write && (path.startsWith("/stock/") || /"op":"(handle|stock)\./.test(body))) return prefer;
-    return prefer ? `${prefer}, wait=0` : "wait=0";
+    const prefer = this.request.headers?.prefer;
+    if (this.#left > 0) return prefer;
+    return prefer ? `${prefer}, vector-wait=0` : "vector-wait=0";
+  }
+
+  /** The vector of the next attempt. After a concurrent call's reset, the session's own may have that call's write. */
+  get vector(): Vector {
+    const { policy, vector } = this.context;
+    return policy.resets === this.#knownResets ? (this.#repeatVector ?? vector) : vector;
   }
 
   beginRound(): void {
@@ -90,19 +96,27 @@ export class CatchUp {
 
   /** Applies the policy to a session that is behind, and reports whether the call may be repeated. */
   applyPolicy(): boolean {
-    const { policy, vector } = this.context;
     if (this.#onBehind === "fail" || (this.#onBehind === "stale" && this.request.write)) return false;
-    if (this.#onBehind === "stale") {
-      this.stale = policy.stale = true;
-    } else if (policy.resets === this.#knownResets) {
-      // Otherwise a concurrent call has reset the session, and the vector may already have its write.
-      vector.clear();
-      policy.resets++;
+    if (this.#repeatVector) {
+      this.#repeatVector = undefined; // The session was not the cause: no region has the base of an edit.
+      return false;
     }
-    this.#knownResets = policy.resets;
+    if (this.#onBehind === "stale") this.context.policy.stale = true;
+    this.#repeatVector = new Vector();
     this.#waitingSince = Infinity;
     this.refusal = undefined;
     return true;
+  }
+
+  /** Ends the call, and resets the session if the policy has asked for that. */
+  finish(): void {
+    if (!this.#repeatVector || this.#onBehind !== "reset") return;
+    const { policy, vector } = this.context;
+    if (policy.resets === this.#knownResets) {
+      vector.clear();
+      policy.resets++;
+    }
+    vector.merge(this.#repeatVector.toString());
   }
 }
 

@@ -12,7 +12,6 @@ import {
 import { type Context, mayHaveWritten, parseReply, type Reply, type Request } from "./exchange.js";
 import { backoff, type Deadline } from "./time.js";
 import { type HttpResponse, wasInterrupted } from "./transport.js";
-import { Vector } from "./vector.js";
 import type { Destination, NamedWrite } from "./world.js";
 
 const READ_ATTEMPT_MS = 2000;
@@ -65,6 +64,8 @@ export class Call {
       throw new UnavailableError(cause?.message ?? "No address has responded in time.", { cause });
     } catch (error) {
       throw this.#destination && !this.#settles(error) ? new UnknownOutcomeError(error) : error;
+    } finally {
+      this.#catchUp.finish();
     }
   }
 
@@ -171,7 +172,7 @@ export class Call {
 
   async #send(endpoint: Endpoint, region: string | undefined, isLast: boolean): Promise<HttpResponse> {
     const { request, deadline } = this;
-    const vector = this.#catchUp.stale ? new Vector() : this.context.vector;
+    const { vector } = this.#catchUp;
     const seen = vector.toString();
     const minimum = seen && !this.#prefers(endpoint) ? seen : undefined;
     const headers = {

@@ -26,10 +26,9 @@ export class PangeaRateLimitStore implements Store {
     this.#windowMs = windowMs;
   }
 
-  async get(caller: string): Promise<ClientRateLimitInfo | undefined> {
+  async get(caller: string): Promise<ClientRateLimitInfo> {
     const { key, resetTime } = this.#window(caller);
-    const totalHits = Number(await this.#client.session().counter(key));
-    return totalHits > 0 ? { totalHits, resetTime } : undefined;
+    return { totalHits: Math.max(Number(await this.#client.session().counter(key)), 0), resetTime };
   }
 
   async increment(caller: string): Promise<ClientRateLimitInfo> {

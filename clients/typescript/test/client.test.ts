@@ -139,6 +139,14 @@ describe("a session", () => {
     assert.throws(() => client.session("", { onBehind: "ignore" as "fail" }), /onBehind must be/);
   });
 
+  test("is not reset if only the base of an edit is behind", async () => {
+    const editor = client.session("", { onBehind: "reset" });
+    await editor.splice("base", { insert: "a" });
+    const { seen } = editor;
+    await assert.rejects(editor.splice("base", { at: 0, insert: "b", seen: "us=999999" }), { code: "not-caught-up" });
+    assert.deepEqual([editor.wasReset, editor.seen], [false, seen]);
+  });
+
   test("refuses arguments that would be changed on the way", async () => {
     await assert.rejects(s.add("k", 2 ** 53), /pass a bigint/);
     await assert.rejects(s.add(".."), /A key must/);

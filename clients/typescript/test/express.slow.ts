@@ -103,7 +103,7 @@ describe("Express", () => {
     await converge();
     assert.deepEqual([(await ap.get("/limited")).status, (await ap.get("/limited")).status], [200, 429]);
     await ap.limits.decrement("127.0.0.1");
-    assert.equal((await ap.limits.get("127.0.0.1"))?.totalHits, 2);
+    assert.equal((await ap.limits.get("127.0.0.1")).totalHits, 2);
     await ap.limits.resetKey("127.0.0.1");
     await ap.limits.decrement("127.0.0.1");
     for (const status of [200, 200, 429]) assert.equal((await ap.get("/limited")).status, status);

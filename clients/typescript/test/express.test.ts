@@ -131,8 +131,8 @@ describe("Express", () => {
     await assert.rejects(new PangeaSessionStore({ client }).destroyUser("ada"), /needs the store's option userOf/);
   });
 
-  test("the rate limit store knows no new caller, and a decrement does not reject", async () => {
-    assert.equal(await new PangeaRateLimitStore({ client }).get("new"), undefined);
+  test("the rate limit store has no hits of a new caller, and a decrement does not reject", async () => {
+    assert.equal((await new PangeaRateLimitStore({ client }).get("new")).totalHits, 0);
     await new PangeaRateLimitStore({ client: closed }).decrement("new");
   });
 });

@@ -89,7 +89,6 @@ async def _send(scope: Scope, request: Request, lines: list[Json], deadline: flo
     request = replace(request, body=b"".join(encode(line) + b"\n" for line in lines), lines=len(lines))
     request.keys = [line["key"] for line in lines if not (line.get("op") or line["class"]).startswith("handle")]
     request.conditional |= any(map(is_conditional, lines))
-    request.waits_for_peers |= any(line.get("op", "").startswith(("handle", "stock")) for line in lines)
     reply = await scope.call(request, deadline)
     records = [parse_record({"key": line["key"]} | result) for line, result in zip(lines, reply.lines, strict=True)]
     for i, record in enumerate(records):

@@ -158,8 +158,8 @@ class Call:
         if request.stream and endpoint.region == self.home:  # No other region reports changes of its pinned keys.
             seen = ""
         headers = {"X-Min-Version-Vector": seen, "X-Only-Region": self.only_region} | self.scope.trace | request.headers
-        if self.catch_up.timed_out() and not request.waits_for_peers:
-            headers["Prefer"] = ", ".join(filter(None, [headers.get("Prefer"), "wait=0"]))
+        if self.catch_up.timed_out():
+            headers["Prefer"] = ", ".join(filter(None, [headers.get("Prefer"), "vector-wait=0"]))
         request = replace(request, headers={name: value for name, value in headers.items() if value})
         route = re.split("[/?]", request.path)[1]
         began, status, region = time.monotonic(), None, endpoint.region

@@ -157,7 +157,6 @@ class QuerySession(BaseSession):
     async def erase(self, *, prefixes: Sequence[str] = (), keys: Sequence[str] = (), ack: Ack | None = None) -> str:
         """Start to erase records from all regions and logs, and return the id of the erasure."""
         request = replace(_wire.erasure_request("/erasures", prefixes, keys), write=True, anywhere=True)
-        request.waits_for_peers = True
         request.headers["X-Ack"] = ack or ("all" if self._scope.world.ack == "all" else "peer")
         return str((await self._scope.call(request)).body["id"])
 

@@ -28,7 +28,6 @@ class AsyncSession(QuerySession):
 
     async def _read(self, kind: Kind, key: str, query: str = "", etag: str = "") -> Record:
         request = Request("GET", path_of(kind, key) + query, keys=[] if kind == "handle" else [key])
-        request.waits_for_peers = kind == "handle"
         if etag:
             request.headers["If-None-Match"] = '"' + _wire.check_header("etag", etag).strip('"') + '"'
         return (await self._scope.call(request)).record(key)
@@ -49,7 +48,6 @@ class AsyncSession(QuerySession):
     ) -> Record:
         request = write_request(method, path_of(kind, key) + verb, content, options, self._scope.world.ack)
         request.keys = [] if kind == "handle" else [key]
-        request.waits_for_peers |= kind in ("handle", "stock")
         if kind == "tags":
             request.headers["Prefer"] = "return=minimal"
         return (await self._scope.call(request)).record(key)

@@ -31,7 +31,6 @@ class Request:
     stream: bool = False
     write: bool = False
     conditional: bool = False  # two regions could each accept its condition
-    waits_for_peers: bool = False  # "Prefer: wait" would also shorten its wait for other regions
     anywhere: bool = False  # it may be repeated in any region
     claimants: dict[int, str] = field(default_factory=dict)  # of an atomic batch, by line from 1
     chosen_key: str = ""  # the idempotency key, if the application chose it
@@ -186,7 +185,6 @@ def write_request(method: str, path: str, body: bytes, options: WriteOptions, ac
     headers["Idempotency-Key"] = chosen or new_idempotency_key()
     headers["X-Ack"] = check_header("ack", options.get("ack") or ack)
     request = Request(method, path, body, headers, write=True, conditional=is_conditional(members), chosen_key=chosen)
-    request.waits_for_peers = headers["X-Ack"] != "local"
     return request
 
 
