@@ -1,6 +1,7 @@
 """Sessions that are behind, in cases that the shared scenarios do not cover."""
 
 import httpx
+import pytest
 
 import pangea
 from pangea._transport import BlockingTransport
@@ -36,3 +37,13 @@ def test_a_reset_keeps_the_write_of_a_concurrent_call(pangea_sandbox, monkeypatc
         db = client.session("mars=1", on_behind="reset")
         assert db.counter("overtaken") == 1
     assert all(sent)
+
+
+def test_an_edit_whose_base_is_behind_does_not_reset(pangea_sandbox):
+    with pangea.Client(pangea_sandbox.regions["us"], timeout=60) as client:
+        db = client.session(on_behind="reset")
+        db.splice("base", insert="a")
+        seen = db.seen
+        with pytest.raises(pangea.BehindError):
+            db.splice("base", at=0, insert="b", seen="us=999999")
+        assert (db.was_reset, db.seen) == (False, seen)

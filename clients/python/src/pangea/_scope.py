@@ -37,11 +37,24 @@ class Scope:
             repeats = self.on_behind == "reset" or (self.on_behind == "stale" and not request.write)
             if not repeats or request.stream or not is_behind(error):
                 raise
-            if self.on_behind == "reset":
-                self.vector.reset(resets)
             if time.monotonic() >= deadline:
+                if self.on_behind == "reset":
+                    self.vector.reset(resets)
                 raise
         if self.on_behind == "reset":
-            return await Call(self, request, deadline).run()
+            return await self._repeat_and_reset(request, deadline, resets)
         self.vector.stale = True
         return await Call(replace(self, vector=Vector()), request, deadline).run()
+
+    async def _repeat_and_reset(self, request: Request, deadline: float, resets: int) -> Reply:
+        """Repeat a call without the vector, and then clear that, unless the repeat is behind too."""
+        vector, caused_by_session = Vector() if self.vector.resets == resets else self.vector, True
+        try:
+            return await Call(replace(self, vector=vector), request, deadline).run()
+        except ProblemError as error:
+            caused_by_session = not is_behind(error)  # An edit is also behind if no region has its base.
+            raise
+        finally:
+            if caused_by_session:
+                self.vector.reset(resets)
+                self.vector.merge(str(vector))
