@@ -37,7 +37,7 @@ interface Known extends Pick<Stored, "entry"> {
   /** This is missing if the data has not come from `get`. */
   key?: string;
   expires: number;
-  /** The JSON of the object's last save, without the cookie. */
+  /** The content that the object had when it was loaded or last saved. */
   saved?: string;
 }
 
@@ -112,14 +112,14 @@ export class PangeaSessionStore extends expressSession.Store {
     if (session.stale || !item?.value.live) return null;
     const { data, entry } = item.value;
     if (data.cookie?.expires) data.cookie.expires = item.expires; // A touch does not update the value.
-    this.#known.set(data, { key, entry, expires: item.expires?.getTime() ?? 0 });
+    this.#known.set(data, { key, entry, expires: item.expires?.getTime() ?? 0, saved: contentOf(data) });
     return data;
   }
 
   async #save(key: string, data: SessionData): Promise<void> {
     const known = this.#knownAt(key, data);
-    const saved = JSON.stringify({ ...data, cookie: undefined });
-    // After `regenerate`, express-session saves the same data a second time.
+    const saved = contentOf(data);
+    // express-session saves unchanged data after `regenerate` and with `resave`. Losing that must not end the log-in.
     const ack = saved === known?.saved ? "local" : this.#options.ack;
     const session = this.#logins.session(known && key);
     const fields: Stored = known ? { data: storable(data) } : { data: storable(data), live: true };
@@ -186,6 +186,10 @@ export class PangeaSessionStore extends expressSession.Store {
 /** Keys appear in the feed and the console, so they have only hashes of ids. */
 function hash(id: UserID): string {
   return createHash("sha256").update(String(id)).digest("base64url");
+}
+
+function contentOf(data: SessionData): string {
+  return JSON.stringify({ ...data, cookie: undefined });
 }
 
 /** Returns a copy that regions accept. NaN becomes null, as in other stores, and half a surrogate pair becomes U+FFFD. */

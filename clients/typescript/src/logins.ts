@@ -68,6 +68,8 @@ export class Logins {
       await session.atomic(batch, { ack: ack === "all" ? "all" : "peer" });
       return session;
     } catch (error) {
+      // No peer may have a pinned key, so its home refuses to wait for one.
+      if (isProblem(error, "impossible")) return session.atomic(batch, { ack: "local" }).then(() => session);
       if (!isOutage(error)) throw error;
       const [copy] = await commitEverywhere(contextOf(session).world, batch);
       if (isProblem(error, "not-acknowledged")) return session;

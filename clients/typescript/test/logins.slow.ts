@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdir, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { after, describe, test } from "node:test";
 import { Client } from "@pangea-db/client";
 import { PangeaSessionStore } from "@pangea-db/client/express-session";
@@ -61,6 +61,16 @@ describe("log-ins", () => {
     assert.equal(await browser.text(`${oldSite}/me`), "nobody");
   });
 
+  test("a pinned session can be replaced and ended", async (t) => {
+    await appendFile(`${sandbox.root}/topology.yaml`, '\npins: {"pinned:": eu}\n');
+    execFileSync(process.env.PANGEA_BIN || "pangea", ["--root", sandbox.root, "up"]);
+    await assert.rejects(client.session().add("pinned:n", 1, { ack: "peer" }), { code: "impossible" });
+    const url = await serveSite(t, new PangeaSessionStore({ client, prefix: "pinned:", ack: "local" }));
+    const browser = new Browser();
+    for (const path of ["login/ada", "login/bo", "logout"]) assert.equal(await browser.text(`${url}/${path}`), "ok");
+    assert.equal(await browser.text(`${url}/me`), "nobody");
+  });
+
   test("a region that is cut off and lost takes only its own log-ins with it", async (t) => {
     const url = await serveSite(t, store, client);
     const [visitor, leaver, banned, late] = [new Browser(), new Browser(), new Browser(), new Browser()];
@@ -76,6 +86,7 @@ describe("log-ins", () => {
     assert.equal(await leaver.text(`${url}/logout`), "ok");
     await store.destroyUser("banned");
     assert.equal(await visitor.text(`${url}/visit`), "visitor kept");
+    assert.equal(await visitor.text(`${url}/resave`), "ok");
     await sandbox.chaos("kill", "us");
 
     for (const user of [replay, leaver, banned, late]) assert.equal(await user.text(`${url}/me`), "nobody");

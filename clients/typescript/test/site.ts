@@ -17,6 +17,7 @@ export function serveSite(t: TestContext, store: Store, client?: Client): Promis
   if (client) app.use(pangea(client));
   app.use(session({ store, secret: "test", resave: false, saveUninitialized: false, cookie: { maxAge: 3_600_000 } }));
   app.get("/me", (req, res) => res.send(req.session.user ?? "nobody"));
+  app.get("/resave", (req, res, next) => req.session.save((error) => (error ? next(error) : res.send("ok"))));
   app.get("/visit", async (req, res) => {
     await req.pangea.add("visits");
     res.send(`${req.session.user} ${req.pangea.wasReset ? "reset" : "kept"}`);
