@@ -125,6 +125,7 @@ func (c *httpCall) setHeaders(status int, contentType string) {
 	c.req.SetContentType(contentType)
 	if c.responseVector != nil {
 		c.req.Response.Header.Set("X-Version-Vector", c.responseVector.headerValue)
+		c.setStaleHeader()
 	}
 }
 

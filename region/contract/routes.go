@@ -124,7 +124,7 @@ const (
 	EmptyHeader = "X-Empty"
 	// AloneHeader is present while the region's database has yet to catch up with any of its peers.
 	AloneHeader = "X-Alone"
-	// StaleHeader marks the responses to /readyz, and the problem "unavailable", of a region that serves reads but cannot
+	// StaleHeader marks /readyz, "unavailable" and all responses with a version vector of a region that serves reads but cannot
 	// merge the writes of its peers. Routers then prefer other regions.
 	StaleHeader = "X-Stale"
 	// PinsHeader is the /readyz response header with a hash of the data residency rules (pins). When the hash changes,

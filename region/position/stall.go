@@ -55,6 +55,11 @@ func (v View) CannotMerge() bool {
 	return v.local != nil && v.local.DiskFull || v.WhyMergeStalled() != ""
 }
 
+// CannotMerge is like View.CannotMerge, but does not copy the state. It is called for every response.
+func (t *Tracker) CannotMerge() bool {
+	return readState(t, func(s *trackerState) bool { return View{trackerState: s, monotonicNow: time.Now()}.CannotMerge() })
+}
+
 // mostPeersHealthy reports whether most reporting peers are ready, and have merged the entries that fail here. Only
 // then may this region stop serving. Otherwise one bad entry could stop every region except its author.
 func (v View) mostPeersHealthy() bool {
