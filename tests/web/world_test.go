@@ -6,7 +6,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"io"
 	"net/http"
 	"os/exec"
 	"strings"
@@ -59,8 +58,7 @@ func (w world) fillDisk() {
 		resp, err := client.Post(w.Regions["us"]+"/counter/"+rand.Text()+"/incr", "application/json", strings.NewReader(`{"by":1}`))
 		must(w.t, err)
 		defer resp.Body.Close()
-		body, err := io.ReadAll(resp.Body)
-		return err == nil && strings.Contains(string(body), "disk is full")
+		return resp.StatusCode == http.StatusServiceUnavailable && resp.Header.Get("X-Stale") != ""
 	})
 }
 
