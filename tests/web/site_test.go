@@ -3,9 +3,9 @@
 package web
 
 import (
+	"context"
 	"encoding/json"
 	"net"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -84,11 +84,16 @@ func startSite(t *testing.T, w world, framework string, regions ...string) site 
 	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGTERM}
 	must(t, cmd.Start())
+	running, exited := context.WithCancelCause(context.Background())
+	go func() { exited(cmd.Wait()) }()
 	t.Cleanup(func() {
 		_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // It may have exited already.
-		_ = cmd.Wait()
+		<-running.Done()
 	})
 	s := site{framework: framework, url: "http://" + address}
-	eventually(t, framework+" serves", func() bool { return s.browser("nobody").home().status == http.StatusFound })
+	eventually(t, framework+" serves", func() bool {
+		must(t, context.Cause(running))
+		return s.browser("nobody").home().needsLogIn()
+	})
 	return s
 }
