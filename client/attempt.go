@@ -77,7 +77,8 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (resp
 	if strings.HasPrefix(r.Path, "/index/") && errors.Is(err, request.Reason("no-route")) {
 		err = fmt.Errorf("%w: the region at %s knows no indexes", ErrOlderBuild, e.address)
 	}
-	e.setAvailable(!errors.Is(err, request.NotReady))
+	response.Stale = isStale(resp.Header)
+	e.setAvailable(!errors.Is(err, request.NotReady) && !response.Stale)
 	return response, resp.StatusCode, outcomeOfError(err), err
 }
 

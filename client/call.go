@@ -64,6 +64,7 @@ func (t *call) tryEndpoints(ctx context.Context) (response request.Response, fin
 			t.idempotentWrite.sentTo, t.idempotentWrite.attemptMayStillArrive = at, t.attemptMayStillArrive
 		}
 		switch {
+		case response.Stale && t.request.IsRead() && slices.ContainsFunc(endpoints[i+1:], (*endpoint).isAvailable): // try the next endpoint
 		case t.canRetryInAnyRegion && outcome == outcomeUnknown: // try the next endpoint
 		case t.unknownOutcomeErr != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the retry was denied, but the earlier attempt may have committed
 			return response, true, &unknownOutcomeError{toPlainError(err)}

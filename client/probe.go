@@ -57,5 +57,10 @@ func (c *Client) probe(ctx context.Context, e *endpoint) {
 		c.startProbe(e)
 		return
 	}
-	e.setAvailable(err == nil && resp.StatusCode == http.StatusOK)
+	e.setAvailable(err == nil && resp.StatusCode == http.StatusOK && !isStale(resp.Header))
+}
+
+// isStale reports whether the endpoint is a region that cannot merge its peers' writes. A router avoids those by itself.
+func isStale(response http.Header) bool {
+	return response.Get("X-Stale") != "" && response.Get("X-Routed-By") == ""
 }

@@ -157,6 +157,9 @@ func (p *proxy) respond(w http.ResponseWriter, r *http.Request, response *http.R
 		panic(http.ErrAbortHandler)
 	case "race":
 		p.noteStrike(f, response.StatusCode == http.StatusPreconditionFailed)
+	case "stale":
+		p.noteStrike(f, true)
+		response.Header.Set("X-Stale", "true")
 	case "set-format":
 		p.noteStrike(f, true)
 		response.Header.Set("X-Format", f.Value)

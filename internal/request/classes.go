@@ -37,6 +37,7 @@ type Response struct {
 	Region       string        `json:"-"` // the region that responded, if any
 	RetryAfter   time.Duration `json:"-"` // how long to wait before retrying
 	Expires      time.Time     `json:"-"` // the record's expiry; zero if it has none
+	Stale        bool          `json:"-"` // the address is a region that cannot merge the writes of its peers
 	Unreachable  []string      `json:"-"` // with not-caught-up, the unreachable regions that alone have the missing writes
 }
 

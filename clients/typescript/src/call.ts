@@ -1,6 +1,6 @@
 // Retries and failover, by the rules in docs/client-rules.md.
 import { CatchUp } from "./behind.js";
-import type { Endpoint } from "./endpoint.js";
+import { type Endpoint, isStale } from "./endpoint.js";
 import {
   isProblem,
   OlderBuildError,
@@ -87,7 +87,7 @@ export class Call {
       if (endpoint.failing && this.#catchUp.isBehind) continue;
       const sentAt = performance.now();
       const isLast = endpoint === endpoints.at(-1) && !(isFirst && this.#catchUp.refusal);
-      const result = await this.#attempt(endpoint, isLast);
+      const result = await this.#attempt(endpoint, isLast, endpoints.slice(endpoints.indexOf(endpoint) + 1));
       if (!(result instanceof Error)) return result;
       if (this.context.only) throw result;
       if (!this.#lastError || (this.deadline.left > 0 && !isProblem(this.#lastError, "not-caught-up"))) {
@@ -126,7 +126,7 @@ export class Call {
     return this.request.prefer?.includes(region) ?? false;
   }
 
-  async #attempt(endpoint: Endpoint, isLast: boolean): Promise<Reply | Error> {
+  async #attempt(endpoint: Endpoint, isLast: boolean, untried: Endpoint[]): Promise<Reply | Error> {
     const { request, deadline } = this;
     const begun = performance.now();
     let region: string | undefined;
@@ -136,6 +136,9 @@ export class Call {
       await endpoint.check(request.write ? FORMAT_AGE_MS : Infinity, deadline);
       region = await this.#onlyRegion(endpoint);
       response = await this.#send(endpoint, region, isLast);
+      if (isStale(response) && !request.write && !request.purpose && untried.some((other) => !other.failing)) {
+        throw new UnavailableError(`${endpoint.address} lacks the new writes of other regions.`);
+      }
       const reply = { ...parseReply(request, response), retried: this.#destination !== undefined };
       for (const line of request.lines ? reply.lines : []) this.context.world.learnHome(line);
       if (this.named) this.named.destination = { endpoint, region };

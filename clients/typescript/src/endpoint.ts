@@ -12,6 +12,11 @@ const MIN_PROBE_PAUSE_MS = 200;
 /** A request that takes this long starts a probe, so that later calls avoid a silent address. */
 const SLOW_MS = 500;
 
+/** Reports whether the address is a region that cannot merge its peers' writes. A router avoids those by itself. */
+export function isStale({ headers }: HttpResponse): boolean {
+  return "x-stale" in headers && !("x-routed-by" in headers);
+}
+
 /** An address, with its region and its health. */
 export class Endpoint {
   region?: string;
@@ -39,7 +44,8 @@ export class Endpoint {
     const slow = setInterval(() => this.probe(), SLOW_MS);
     try {
       const response = await this.transport.send(this.address, request, timeout, signal);
-      if (response.status < 300 && request.purpose !== "check") this.failing = false;
+      if (isStale(response)) this.failing = true;
+      else if (response.status < 300 && request.purpose !== "check") this.failing = false;
       return response;
     } catch (error) {
       if (wasInterrupted(error)) this.probe();
@@ -55,7 +61,7 @@ export class Endpoint {
     if (performance.now() < this.#nextProbeAt) return;
     this.#nextProbeAt = Infinity;
     this.transport.send(this.address, { method: "GET", path: "/readyz", purpose: "probe" }, PROBE_MS).then(
-      ({ status }) => this.#endProbe(status === 200),
+      (response) => this.#endProbe(response.status === 200 && !isStale(response)),
       () => this.#endProbe(false),
     );
   }

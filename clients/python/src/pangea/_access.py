@@ -8,7 +8,7 @@ from pathlib import Path
 
 import httpx
 
-from ._health import Endpoint
+from ._health import Endpoint, is_stale
 from ._types import ClientOptions
 from ._wire import check_header
 
@@ -53,6 +53,7 @@ class Access:
         request.extensions["timeout"] = httpx.Timeout(_PROBE_TIMEOUT).as_dict()
         try:
             with httpx.HTTPTransport(self.tls, proxy=self.proxy) as connection:
-                return connection.handle_request(request).is_success
+                response = connection.handle_request(request)
+                return response.is_success and not is_stale(response)
         except httpx.RequestError:
             return False

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import httpx
 
-from ._health import Endpoint
+from ._health import Endpoint, is_stale
 from ._refusals import NOT_SENT, TRY_EACH_ONCE, TRY_NEXT, CatchUp, is_ambiguous, settles, weight
 from ._types import Attempt
 from ._wire import Reply, Request, parse_reply
@@ -83,7 +83,7 @@ class Call:
                 break
             if untried := [endpoint for endpoint in candidates if endpoint not in self.tried]:
                 self.tried.add(untried[0])
-                if reply := await self._attempt(untried[0], last=len(untried) == 1):
+                if reply := await self._attempt(untried[0], untried[1:]):
                     return reply
                 continue
             patience = min(self.reconnect_by, self.catch_up.deadline) - time.monotonic()
@@ -98,7 +98,7 @@ class Call:
             self.catch_up.next_round()
         raise self.error
 
-    async def _attempt(self, endpoint: Endpoint, last: bool) -> Reply | None:
+    async def _attempt(self, endpoint: Endpoint, untried: list[Endpoint]) -> Reply | None:
         """Return the reply, return None to try again, or raise the error that ends the call."""
         reconnect_by = min(self.reconnect_by, time.monotonic() + self.world.reconnect_timeout)
         self.reconnect_by = reconnect_by if self.bound else math.inf
@@ -111,7 +111,11 @@ class Call:
             return None
         began, seen = time.monotonic(), str(self.scope.vector)
         try:
-            response = await self._send(endpoint, seen, last)
+            response = await self._send(endpoint, seen, last=not untried)
+            if is_stale(response):
+                endpoint.mark_failing()
+                if not (self.request.write or self.request.stream or all(other.failing for other in untried)):
+                    return None
             reply = parse_reply(self.request, response)
         except httpx.RequestError as error:
             if not isinstance(error, NOT_SENT):
@@ -135,7 +139,7 @@ class Call:
         except BaseException:  # A cancelled write may still arrive.
             self._doubt(endpoint)
             raise
-        endpoint.failing = False
+        endpoint.failing = is_stale(response)
         self._remember(endpoint)
         for line in reply.lines if self.request.lines else ():
             self.scope.vector.merge(line.get("version_vector", ""))

@@ -7,9 +7,16 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 
+import httpx
+
 _SLOW_REQUEST = 0.5
 _PROBE_INTERVAL = 0.25
 _POLL_INTERVAL = 0.1
+
+
+def is_stale(response: httpx.Response) -> bool:
+    """Report whether the address is a region that cannot merge its peers' writes. A router avoids those by itself."""
+    return "X-Stale" in response.headers and "X-Routed-By" not in response.headers
 
 
 @dataclass(eq=False)
