@@ -15,6 +15,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/pangea-db/pangea/internal/scrape"
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/openapi"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -59,17 +60,13 @@ func (w *world) foreignCertificate(t *testing.T) string {
 	return string(contentOf(t, trust.CertificateFile(dir, holder)))
 }
 
-// paths are those of the OpenAPI document and of the table of roles, and two that do not exist.
+// paths are those of the OpenAPI document, the table of routes and the console, and two that do not exist.
 func paths(t *testing.T) []string {
 	var document struct{ Paths map[string]any }
 	must(t, json.Unmarshal([]byte(openapi.JSON()), &document))
-	all := append(slices.Collect(maps.Keys(document.Paths)), "/", "/debug/pprof/")
-	rows := regexp.MustCompile(`(?m)^\t\t\{"([^"]+)"`).FindAllSubmatch(contentOf(t, "../../region/trust/routes.go"), -1)
-	if len(rows) == 0 || len(document.Paths) == 0 {
-		t.Fatal("the routes were not found")
-	}
-	for _, row := range rows {
-		all = append(all, "/"+string(row[1]))
+	all := append(slices.Collect(maps.Keys(document.Paths)), "/console/note", "/console/erasures", "/", "/debug/pprof/")
+	for route := range contract.Routes() {
+		all = append(all, "/"+route.Root)
 	}
 	for i, path := range all {
 		all[i] = regexp.MustCompile(`\{\w+\}`).ReplaceAllString(path, "eu")
