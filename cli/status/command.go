@@ -29,7 +29,7 @@ func Command(action cli.ActionFunc) *cli.Command {
 			"Parts on other machines are asked at their addresses. They are also degraded if they cannot reach a region, are\n" +
 			"over 10 s behind it, or refuse claims of handles.",
 		Flags: []cli.Flag{
-			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready, and only warn of frozen stock", HideDefault: true},
+			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready, and only show frozen stock and lost writes", HideDefault: true},
 			&cli.StringSliceFlag{Name: "ignore", Sources: cli.EnvVars("PANGEA_STATUS_IGNORE"), Usage: "show problems of this `KIND`, such as frozen-stock, but neither wait nor fail for them"},
 			program.JSONFlag(),
 		},
@@ -40,13 +40,16 @@ func Command(action cli.ActionFunc) *cli.Command {
 // Show prints the state of the processes that fetch returns, and returns an error unless each is in one of the accepted states.
 func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Process, error), accepted ...State) error {
 	var processes []Process
-	until := time.Now().Add(c.Duration("wait"))
+	until, ignored := time.Now().Add(c.Duration("wait")), c.StringSlice("ignore")
+	if c.Duration("wait") > 0 { // Scripts wait in this way after a restore, whose losses are reported for an hour.
+		ignored = append(ignored, "lost-writes")
+	}
 	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
 		processes, err = fetch(ctx)
 		if c.Duration("wait") == 0 {
 			degradeForFrozenStock(processes)
 		}
-		return allAccepted(processes, accepted, c.StringSlice("ignore")) || !time.Now().Before(until), err
+		return allAccepted(processes, accepted, ignored) || !time.Now().Before(until), err
 	})
 	if processes == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
 		return err
@@ -54,7 +57,7 @@ func Show(ctx context.Context, c *cli.Command, fetch func(context.Context) ([]Pr
 	err = program.PrintResult(c, processes, func(out io.Writer) { printStatusTable(out, processes) })
 	ready, degraded := countProcessesInStates(processes, Ready), countProcessesInStates(processes, Degraded)
 	switch {
-	case err != nil || allAccepted(processes, accepted, c.StringSlice("ignore")):
+	case err != nil || allAccepted(processes, accepted, ignored):
 		return err
 	case ready+degraded == len(processes):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)

@@ -12,6 +12,7 @@ import (
 
 func TestShow_PrintsWarningsAndIgnoredProblemsWithoutFailing(t *testing.T) {
 	frozen, clock := region.Problem{Kind: "frozen-stock", Remedy: "Do this."}, region.Problem{Kind: "clock"}
+	lost := region.Problem{Kind: "lost-writes", Remedy: "Do this."}
 	for _, c := range []struct {
 		process Process
 		flags   string
@@ -24,6 +25,8 @@ func TestShow_PrintsWarningsAndIgnoredProblemsWithoutFailing(t *testing.T) {
 		{Process{State: Degraded, Problems: problemList{frozen}}, "", true},
 		{Process{State: Degraded, Problems: problemList{frozen, clock}}, "--ignore frozen-stock,clock --wait 1h", false},
 		{Process{State: Degraded, Problems: problemList{frozen, clock}}, "--ignore frozen-stock", true},
+		{Process{State: Degraded, Problems: problemList{lost}}, "", true},
+		{Process{State: Degraded, Problems: problemList{lost}}, "--wait 1s", false},
 		{Process{State: NotReady, Problems: problemList{frozen}}, "--ignore frozen-stock", true},
 	} {
 		var out strings.Builder

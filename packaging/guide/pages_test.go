@@ -106,7 +106,7 @@ func (w *world) places(b *block, machines []*host) []*host {
 // typeOn runs a script as the guide has it: on the workstation as an ordinary user in ~/world, elsewhere as root.
 func (w *world) typeOn(t *testing.T, h *host, script string) (string, error) {
 	if h == w.desk {
-		return h.shell(t.Context(), "admin", "cd world\n"+w.deskExports+script)
+		return h.shell(t.Context(), "admin", "cd world\n"+script)
 	}
 	return h.shell(t.Context(), "root", script)
 }

@@ -141,8 +141,6 @@ func (w *world) prepareReplacement(t *testing.T) {
 
 func (w *world) finishReplacement(t *testing.T) {
 	t.Helper()
-	w.deskExports = "export PANGEA_STATUS_IGNORE=lost-writes\n" // as the top of the page advises
-	defer func() { w.deskExports = "" }()
 	w.followOn(t, []*host{w.host("eu")}, "4. Start", "5. Back up", "7. Put nginx in front")
 	w.want.add("counter/first", 1) // by step 4
 	w.setUp(t, "eu")

@@ -23,8 +23,6 @@ type world struct {
 	desk   *host
 	public string // the folder of an authority that stands for one that clients trust
 	want   records
-
-	deskExports string // commands that precede each script on the workstation
 }
 
 const folder = "/home/admin/world/"

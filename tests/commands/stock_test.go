@@ -94,7 +94,9 @@ func releasesWithTrust(t *testing.T, root string) {
 		}
 		return nil
 	})
-	says(t, root, "status", "--wait", "1m")
+	if err := run(t.Context(), t.Output(), root, "status", "--wait", "1m"); err != nil {
+		t.Errorf("status --wait fails for frozen stock: %v", err)
+	}
 	soon(t, func() error { return has("stocks: 1)", "release", "--all") })
 	soon(t, func() error { return has(`"left": 8`, "shop/lamp", "--json") })
 	soon(t, func() error { return run(t.Context(), &strings.Builder{}, root, "status") })
