@@ -1,6 +1,7 @@
 package applier_test
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -197,6 +198,10 @@ func TestApplier_AnotherTakesItsMessages(t *testing.T) {
 	for taken, deadline := 0, time.Now().Add(10*time.Second); taken == 0; {
 		w.publish(t, 1)
 		_, ok, err := thief.Next(10 * time.Millisecond)
+		if errors.Is(err, stream.ErrConsumerDeleted) { // The applier has replaced the consumer.
+			thief.Close()
+			thief, err = peer.Open(t.Context(), state, 10)
+		}
 		check(t, err)
 		if ok {
 			taken++

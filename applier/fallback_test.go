@@ -178,8 +178,10 @@ func (w *world) occupy(t *testing.T) {
 	cfg := s.CachedInfo().Config
 	cfg.MaxConsumers = 1
 	check(t, js.DeleteStream(t.Context(), cfg.Name))
-	s, err = js.CreateStream(t.Context(), cfg)
-	check(t, err)
+	eventually(t, "the stream is created", func() bool { // JetStream removes the deleted stream's parent folders in the background.
+		s, err = js.CreateStream(t.Context(), cfg)
+		return err == nil
+	})
 	_, err = s.CreateConsumer(t.Context(), jetstream.ConsumerConfig{Durable: "another"})
 	check(t, err)
 }
