@@ -12,9 +12,11 @@ import (
 // night types the section in a world that is well, and again after the region eu was killed.
 func (w *world) night(t *testing.T) {
 	eu, blocks := w.host("eu"), w.section(t, "In the night")
+	const ignoreLoss = "export PANGEA_STATUS_IGNORE=lost-writes\n" // The restores of this test were within the last hour.
+	blocks[0].script = ignoreLoss + blocks[0].script
 	says(t, w.typeBlock(t, blocks[0])+w.typeBlock(t, blocks[1]), "agreed on by ap, eu, us", "online", "listening")
 	w.traced(t, w.typeBlock(t, blocks[2]), "eu", "ap")
-	says(t, eu.run(t, "for c in status verify 'world show' 'drain ap' 'drain --undo ap'; do pangea --root /etc/pangea $c; done"), "region-ap", "ap is drained")
+	says(t, eu.run(t, ignoreLoss+"for c in status verify 'world show' 'drain ap' 'drain --undo ap'; do pangea --root /etc/pangea $c; done"), "region-ap", "ap is drained")
 	w.notForThisWorld(t)
 
 	eu.run(t, "kill -KILL $(cat /run/units/pangea-region@eu.service)")
