@@ -13,10 +13,11 @@ import pytest
 from django.conf import settings
 from django.contrib.sessions.backends.base import CreateError, UpdateError
 from django.test import Client as Browser
+from django.test import override_settings
 from django.utils import timezone
 
 from pangea.django import SessionStore, end_sessions, get_client
-from pangea.django._keys import record_key, user_prefix
+from pangea.django._keys import ended_key, record_key, user_prefix
 
 pytestmark = pytest.mark.usefixtures("site")
 
@@ -110,6 +111,21 @@ def test_a_session_that_is_behind_ends_under_any_policy(region, partition):
     assert user_of(saved) == user_of(created) == "AnonymousUser"
 
 
+def test_the_loss_of_an_unchanged_save_keeps_the_login(region, partition):
+    browser = logged_in()
+    with partition(), override_settings(SESSION_SAVE_EVERY_REQUEST=True):
+        assert "sessionid_seen" in browser.get("/me").cookies
+        with region("ap"):
+            assert user_of(browser) == "ada"
+
+
+def test_a_login_waits_for_a_reachable_region_for_most_of_the_timeout(region):
+    with region("us", timeout=5, behind_timeout=1):
+        began = time.monotonic()
+        assert SessionStore("x" * 32, "ap=999999999").load() == {}
+        assert time.monotonic() - began >= 3
+
+
 def test_end_sessions_ends_only_the_earlier_sessions_of_one_user(monkeypatch):
     monkeypatch.setattr("pangea.django._logout._SESSIONS_PER_BATCH", 2)
     browsers = [logged_in(3), logged_in(3), logged_in(3), logged_in(33)]
@@ -132,6 +148,7 @@ def test_sessions_and_cookies_of_release_0_4_work_and_can_be_ended():
     assert browsers[0].get("/save").text == "ada"
     assert list(map(user_of, browsers)) == ["ada"] * 2
     end_sessions(4)
+    assert next(db.list("profile", ended_key(4))).expires > timezone.now() + timedelta(days=399)
     assert list(map(user_of, browsers)) == ["AnonymousUser"] * 2
 
 

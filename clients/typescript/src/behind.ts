@@ -9,6 +9,8 @@ import { Vector } from "./vector.js";
 /** A session's policy, and what it has caused so far. */
 export interface Policy {
   readonly onBehind: OnBehind;
+  /** Replaces the client's option. */
+  readonly behindTimeout?: number;
   stale: boolean;
   resets: number;
 }
@@ -41,7 +43,8 @@ export class CatchUp {
   /** The milliseconds that remain of behindTimeout. */
   get #left(): number {
     if (this.#onBehind === "fail") return Infinity;
-    return Math.max(this.#waitingSince + this.context.world.defaults.behindTimeout - performance.now(), 0);
+    const timeout = this.context.policy.behindTimeout ?? this.context.world.defaults.behindTimeout;
+    return Math.max(this.#waitingSince + timeout - performance.now(), 0);
   }
 
   /** The longest pause before the next round. It has a margin, since a timer can fire early. */

@@ -72,18 +72,20 @@ export class PangeaSessionStore extends expressSession.Store {
     notify(this.#logins.end(this.#key(id), this.#options.ack), callback);
   }
 
-  /** Ends all sessions that the nearest available region lists for a user. It is safe to repeat. */
+  /** Ends all sessions that any healthy address lists for a user. It is safe to repeat. */
   async destroyUser(user: UserID): Promise<void> {
     const { userOf, ack } = this.#options;
     if (!userOf) throw new TypeError("destroyUser needs the store's option userOf.");
     if (user == null) throw new TypeError("destroyUser needs the id of a user.");
     const prefix = this.#userPrefix(user);
-    const keys = [];
-    for await (const { key } of this.#logins.session().list("prefs", { prefix, pageSize: PAGE_SIZE })) {
-      keys.push(key, this.#options.prefix + key.slice(prefix.length));
-      if (keys.length === 2 * PAGE_SIZE) await this.#logins.delete(keys.splice(0), ack);
+    const keys = new Set<string>();
+    for await (const key of this.#logins.keys(prefix, PAGE_SIZE)) {
+      keys.add(key).add(this.#options.prefix + key.slice(prefix.length));
+      if (keys.size < 2 * PAGE_SIZE) continue;
+      await this.#logins.delete([...keys], ack);
+      keys.clear();
     }
-    await this.#logins.delete(keys, ack);
+    await this.#logins.delete([...keys], ack);
   }
 
   /** Deletes the old session only if it was stored. The save of the new one, which follows, waits for all regions. */

@@ -12,8 +12,10 @@ import { Session } from "./session.js";
 import { Vector } from "./vector.js";
 import type { World } from "./world.js";
 
-/** The limit of a log-out at each further address. */
+/** The limit of a call at each further address. */
 const COPY_MS = 1500;
+/** A log-in waits for a lagging region for this part of the timeout. The rest is for the last round. */
+const CATCH_UP_SHARE = 0.6;
 
 /**
  * Provides the Pangea sessions in which the store reads and writes. A log-in's cookie has only the vector of its last
@@ -40,7 +42,22 @@ export class Logins {
     const cookie = world.loginCookies?.getStore()?.value;
     const vector = new Vector();
     if (key && cookie?.startsWith(tagOf(key))) vector.merge(unescape(cookie.slice(tagOf(key).length)));
-    return new Session({ world, vector, policy: newPolicy("stale") });
+    const behindTimeout = Math.max(world.defaults.behindTimeout, CATCH_UP_SHARE * world.defaults.timeout);
+    return new Session({ world, vector, policy: { ...newPolicy("stale"), behindTimeout } });
+  }
+
+  /** Lists the keys of prefs with the usual retries, and then at each healthy address. A key may appear repeatedly. */
+  async *keys(prefix: string, pageSize: number): AsyncGenerator<string> {
+    const { world } = this.#context;
+    for await (const { key } of this.session().list("prefs", { prefix, pageSize })) yield key;
+    for (const only of world.endpoints().filter(({ failing }) => !failing)) {
+      const session = new Session({ world, only, vector: new Vector(), policy: newPolicy() });
+      try {
+        for await (const { key } of session.list("prefs", { prefix, pageSize, timeout: COPY_MS })) yield key;
+      } catch (error) {
+        if (!isOutage(error) && !isProblem(error, "pinned")) throw error;
+      }
+    }
   }
 
   /** Puts the vector of a record's write into the cookie of the current request, if there is one. */

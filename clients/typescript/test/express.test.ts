@@ -105,12 +105,15 @@ describe("Express", () => {
   });
 
   test("a log-in that is behind ends, and the next one works", async (t) => {
+    const client = new Client({ ...options, timeout: 8000 });
     const [url, browser] = [await serveSite(t, new PangeaSessionStore({ client }), client), new Browser()];
     await browser.get(`${url}/login/ada`);
     const earlier = browser.copy();
     const ahead = `${browser.cookies.get("pangea_seen_login")}99999`;
     browser.cookies.set("pangea_seen_login", ahead);
+    const began = performance.now();
     for (const user of [browser, earlier]) assert.equal(await user.text(`${url}/me`), "nobody");
+    assert.ok(performance.now() - began > 4000, "A reachable region gets most of the timeout to catch up.");
     await browser.get(`${url}/become/ada`);
     browser.cookies.set("pangea_seen_login", ahead);
     assert.equal(await browser.text(`${url}/me`), "ada");

@@ -65,9 +65,13 @@ describe("log-ins", () => {
     await appendFile(`${sandbox.root}/topology.yaml`, '\npins: {"pinned:": eu}\n');
     execFileSync(process.env.PANGEA_BIN || "pangea", ["--root", sandbox.root, "up"]);
     await assert.rejects(client.session().add("pinned:n", 1, { ack: "peer" }), { code: "impossible" });
-    const url = await serveSite(t, new PangeaSessionStore({ client, prefix: "pinned:", ack: "local" }));
+    const pinned = new PangeaSessionStore({ client, prefix: "pinned:", ack: "local", userOf: (data) => data.user });
+    const url = await serveSite(t, pinned);
     const browser = new Browser();
     for (const path of ["login/ada", "login/bo", "logout"]) assert.equal(await browser.text(`${url}/${path}`), "ok");
+    assert.equal(await browser.text(`${url}/me`), "nobody");
+    await browser.get(`${url}/login/cy`);
+    await pinned.destroyUser("cy");
     assert.equal(await browser.text(`${url}/me`), "nobody");
   });
 
@@ -84,7 +88,12 @@ describe("log-ins", () => {
     await sandbox.chaos("partition", "us");
     assert.equal(await late.text(`${url}/login/late`), "ok");
     assert.equal(await leaver.text(`${url}/logout`), "ok");
+    const inEU = new Client({ ...options, addresses: [sandbox.regions.eu!] });
+    const farSite = await serveSite(t, new PangeaSessionStore({ client: inEU, userOf: (data) => data.user }), inEU);
+    const far = new Browser();
+    assert.equal(await far.text(`${farSite}/login/banned`), "ok");
     await store.destroyUser("banned");
+    assert.equal(await far.text(`${farSite}/me`), "nobody");
     assert.equal(await visitor.text(`${url}/visit`), "visitor kept");
     assert.equal(await visitor.text(`${url}/resave`), "ok");
     await sandbox.chaos("kill", "us");

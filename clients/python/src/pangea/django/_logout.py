@@ -13,13 +13,14 @@ from ._keys import PREFIX, ended_key, user_prefix
 _PEER_TIMEOUT = 1.0
 _ADDRESS_TIMEOUT = 1.5
 _SESSIONS_PER_BATCH = 100
+_MAX_COOKIE_AGE = 400 * 86400  # This is the limit of browsers. `set_expiry` can exceed SESSION_COOKIE_AGE.
 
 
 def end_sessions(user_id: object) -> None:
     """End all sessions in which this user is logged in. Call it again if it raises an error."""
     _at_each_address(lambda db: _delete_listed(db, user_prefix(user_id)))
     # Release 0.4.0 did not list sessions. A peer that acknowledges this write has the region's deletions too.
-    ended = Batch().put_profile(ended_key(user_id), True, expires=settings.SESSION_COOKIE_AGE)
+    ended = Batch().put_profile(ended_key(user_id), True, expires=max(settings.SESSION_COOKIE_AGE, _MAX_COOKIE_AGE))
     write_durably(get_client().session(), ended)
 
 

@@ -17,6 +17,7 @@ from ._keys import digest, ended_key, record_key, user_prefix
 from ._logout import write_durably
 
 _USER_ID = "_auth_user_id"
+_CATCH_UP_SHARE = 0.6  # A log-in waits for a lagging region for this part of the timeout.
 _MAX_BATCHED_BYTES = 63 * 1024  # A line of a batch has the limit of a body, but also holds the key and options.
 
 
@@ -29,12 +30,15 @@ class SessionStore(SessionBase):  # type: ignore[misc]
 
     _session_key: str | None
     _unused_key: str | None = None
+    _loaded: str | None = None
 
     def __init__(self, session_key: str | None = None, seen: str | None = None) -> None:
         super().__init__(session_key)
-        # Older data could revive a session, so calls fail whatever the client's policy is. But they fail early.
+        # Older data could revive a session, so calls fail whatever the client's policy is.
         scope = get_client().session(seen if self.session_key else None, on_behind="fail")._scope
-        self._db = Session(replace(scope, behind_timeout=scope.world.behind_timeout))
+        patience = max(scope.world.behind_timeout, _CATCH_UP_SHARE * scope.world.timeout)
+        self._db = Session(replace(scope, behind_timeout=patience))
+        self._last_change = self._db.cookie
 
     def load(self) -> dict[str, Any]:
         try:
@@ -59,6 +63,7 @@ class SessionStore(SessionBase):  # type: ignore[misc]
         if _USER_ID in data and not listed and self._db.profile(ended_key(data[_USER_ID])):
             self._abandon()
             return None
+        self._loaded = fields["data"]
         return data
 
     def _abandon(self) -> None:
@@ -90,6 +95,9 @@ class SessionStore(SessionBase):  # type: ignore[misc]
             self._write(data, must_create)
         except ConditionError as error:
             raise (CreateError if must_create else UpdateError) from error
+        # SESSION_SAVE_EVERY_REQUEST saves unchanged data. Losing such a save must not end the log-in.
+        if must_create or self._loaded is None or self.decode(self._loaded) != data:
+            self._loaded, self._last_change = None, self._db.cookie
 
     def _write(self, data: dict[str, Any], must_create: bool) -> None:
         """Write the session. It needs no acknowledgement, since its vector leads to the region that has it."""
@@ -117,7 +125,7 @@ class SessionStore(SessionBase):  # type: ignore[misc]
 
 
 class SessionMiddleware(middleware.SessionMiddleware):  # type: ignore[misc]
-    """Django's session middleware, with a second cookie for the version vector of the last save."""
+    """Django's session middleware, with a second cookie for the version vector of the last change."""
 
     def process_request(self, request: Any) -> None:
         if not issubclass(self.SessionStore, SessionStore):
@@ -135,6 +143,6 @@ class SessionMiddleware(middleware.SessionMiddleware):  # type: ignore[misc]
             raise
         name = settings.SESSION_COOKIE_NAME
         if cookie := response.cookies.get(name):
-            response.cookies[f"{name}_seen"] = request.session._db.cookie if cookie.value else ""
+            response.cookies[f"{name}_seen"] = request.session._last_change if cookie.value else ""
             response.cookies[f"{name}_seen"].update(cookie)  # This copies the lifetime, scope and flags.
         return response
