@@ -790,6 +790,7 @@ paths:
         '201':
           description: The handle was free, and is the claimant's now.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1173,6 +1174,7 @@ paths:
         '200':
           description: A page of records, or their number.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1185,6 +1187,7 @@ paths:
         '404':
           description: The region has no such index. `detail` names those that it has.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1224,6 +1227,7 @@ paths:
         '200':
           description: One JSON object per line, in the order of the request, and at most 8 MiB. The schema describes the list of lines.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1288,6 +1292,7 @@ paths:
             Server-sent events. Every 5 seconds there is a heartbeat with an id. With `Accept: text/event-stream` it is the event
             `heartbeat`, with empty data. The schema describes the list of events.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1430,6 +1435,7 @@ paths:
         '200':
           description: One JSON object per line, in the order of the request. The schema describes the list of lines.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector:
               description: A vector that covers all lines. Batches of over 1,000 lines send it as a trailer instead. The last line of the body always has it.
               schema: {$ref: '#/components/schemas/VersionVector'}
@@ -1475,6 +1481,7 @@ paths:
         '200':
           description: The erasures in the deleting stage, then those in the aging stage, oldest first.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1520,6 +1527,7 @@ paths:
           description: The order is committed, and regions begin to execute it.
           headers:
             Location: {required: true, description: The path of its status., schema: {type: string}}
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1609,6 +1617,7 @@ paths:
         '200':
           description: The progress of the erasure, as far as this region knows.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1647,6 +1656,7 @@ paths:
         '200':
           description: The digests, all from one snapshot.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1676,6 +1686,7 @@ paths:
         '200':
           description: A row for each class and each log.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1734,6 +1745,7 @@ paths:
         '200':
           description: A page of lost writes.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1785,6 +1797,7 @@ paths:
           description: The record as it is now.
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Expires: {$ref: '#/components/headers/Expires'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1822,6 +1835,7 @@ paths:
         '200':
           description: The region's status.
           headers:
+            X-Stale: {$ref: '#/components/headers/Stale'}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2847,7 +2861,7 @@ components:
       description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, from 7 on the current rules of expiry, and from 8 on entity tags, `If-None-Match`, pages of sets and durations. Older builds send none.
       schema: {type: integer, minimum: 3}
     Stale:
-      description: Present while the region cannot merge the writes of other regions. Routers then prefer those.
+      description: Present while the region cannot merge the writes of other regions, so that its reads may be outdated. Routers and clients then prefer other regions.
       schema: {type: string}
     RetryAfter:
       description: After how many seconds to try again.
@@ -2901,6 +2915,7 @@ components:
       description: The profile as it is now.
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2912,6 +2927,7 @@ components:
     Counter:
       description: The counter as it is now.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2923,6 +2939,7 @@ components:
     Stock:
       description: The stock as it is now.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2932,6 +2949,7 @@ components:
     Level:
       description: The stock after the write.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2943,6 +2961,7 @@ components:
       description: The tags as they are now.
       headers:
         X-Changed: {$ref: '#/components/headers/Changed'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2954,6 +2973,7 @@ components:
     Text:
       description: The text as it is now.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2966,6 +2986,7 @@ components:
       description: The prefs as they are now.
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2977,6 +2998,7 @@ components:
     Handle:
       description: Who holds the handle now.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2987,6 +3009,7 @@ components:
     Deleted:
       description: The record is deleted, or there was none.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2998,6 +3021,7 @@ components:
       description: The record has an entity tag that If-None-Match lists.
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -3006,6 +3030,7 @@ components:
       description: The expiry is set, or removed.
       headers:
         ETag: {$ref: '#/components/headers/ETag'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -3017,6 +3042,7 @@ components:
     Page:
       description: A page of records.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3029,6 +3055,7 @@ components:
         X-Changed: {$ref: '#/components/headers/Changed'}
         ETag: {$ref: '#/components/headers/ETag'}
         Preference-Applied: {$ref: '#/components/headers/PreferenceApplied'}
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -3063,6 +3090,7 @@ components:
     Malformed:
       description: The request is malformed, has a parameter or condition that the route does not take, or has an invalid key.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3098,6 +3126,7 @@ components:
     Absent:
       description: Nothing is stored under this name.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3155,6 +3184,7 @@ components:
     Taken:
       description: The handle is already claimed. `claimant` names its holder, and `owner` the region that owns it.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3169,6 +3199,7 @@ components:
     Erased:
       description: The key is being erased. Nothing was written. Writes are accepted again when every region has deleted it.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3181,6 +3212,7 @@ components:
     SoldOut:
       description: Fewer units are left, as far as this region knows. Nothing was taken.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3194,6 +3226,7 @@ components:
     TakenOrErased:
       description: Another claimant holds the handle (see `claimant` and `owner`), or the name or the claimant is being erased.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3212,6 +3245,7 @@ components:
         The version `seen` of the text has been garbage-collected. The members `text` and `version_vector` hold the
         current version. Or the key is being erased.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3227,6 +3261,7 @@ components:
     TakenOrOutdated:
       description: A line of an atomic batch claims a handle that is not free, releases that of another claimant, edits an outdated text, takes what is sold out, or writes what is being erased.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3263,6 +3298,7 @@ components:
     NotOwner:
       description: Two regions disagree about who owns the handle, as their topology.yaml differ.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3287,6 +3323,7 @@ components:
     OtherReleaser:
       description: Another region releases this stock. The member `owner` names it, or of a pinned key `home`.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3314,6 +3351,7 @@ components:
     Unmet:
       description: This is not the region that X-Only-Region names, or the record does not satisfy If-Match or If-None-Match. Nothing was done.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3327,6 +3365,7 @@ components:
     Impossible:
       description: The request is well-formed but invalid.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3358,6 +3397,7 @@ components:
     Fault:
       description: The region had an internal error. Its log has the details.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -3398,6 +3438,7 @@ components:
     Unknown:
       description: The outcome is unknown, and a write may have taken effect. Read before you repeat it.
       headers:
+        X-Stale: {$ref: '#/components/headers/Stale'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}

@@ -41,9 +41,13 @@ func (v View) MergeIsFailing() bool {
 	return v.monotonicNow.Sub(v.stall.lastFailureAt) < maxMergeRetryInterval && !v.stall.resolvedBy(v.local.Stored, v.local.Applied)
 }
 
+func (v View) mergeHasStalled() bool {
+	return v.MergeIsFailing() && v.stall.lastFailureAt.Sub(v.stall.firstFailureAt) >= ReportTimeout
+}
+
 // WhyMergeStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
 func (v View) WhyMergeStalled() string {
-	if !v.MergeIsFailing() || v.stall.lastFailureAt.Sub(v.stall.firstFailureAt) < ReportTimeout {
+	if !v.mergeHasStalled() {
 		return ""
 	}
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.monotonicNow.Sub(v.stall.firstFailureAt).Round(time.Second), v.stall.err)
@@ -52,7 +56,7 @@ func (v View) WhyMergeStalled() string {
 // CannotMerge reports whether the region's data is growing stale, because its database takes no writes or keeps refusing
 // those of peers.
 func (v View) CannotMerge() bool {
-	return v.local != nil && v.local.DiskFull || v.WhyMergeStalled() != ""
+	return v.local != nil && v.local.DiskFull || v.mergeHasStalled()
 }
 
 // CannotMerge is like View.CannotMerge, but does not copy the state. It is called for every response.
