@@ -14,6 +14,8 @@ const (
 	quietTime = 3 * time.Second
 	// detectionTime is how long regions may take to know that a peer is down.
 	detectionTime = 4 * time.Second
+	// maxStall is how long each stall may last.
+	maxStall = 3 * time.Second
 )
 
 // fault is a failure of a region, with its targets. Both sites are nearest to us.
@@ -21,15 +23,15 @@ type fault struct {
 	name    string
 	prepare func(world) // optional; runs before the sites start
 	begin   func(world)
-	worsen  func(world) // optional; runs while users log out
+	worsen  func(world) // optional; runs once the fault is known, and half of the leavers have logged out
 	repair  func(world)
 	lasts   time.Duration
 
-	maxOutage   time.Duration
-	maxStalls   int
-	maxLogIn    time.Duration // 0 for no target
-	far         bool          // whether log-ins must take their usual time once the fault is known
-	losesWrites bool
+	maxOutage     time.Duration
+	maxStalls     int
+	maxLogInDelay time.Duration // what the fault may add to the usual log-in; 0 for no target
+	far           bool          // whether log-ins must take their usual time once the fault is known
+	losesWrites   bool
 }
 
 // chaos returns a step that runs `pangea chaos` with each of the commands.
@@ -49,10 +51,7 @@ func faults() []fault {
 		},
 		{
 			name: "cut off, then lost", begin: chaos("partition us"), repair: chaos("heal", "start us"), lasts: 8 * time.Second,
-			worsen: func(w world) {
-				time.Sleep(detectionTime)
-				w.pangea("chaos destroy us")
-			},
+			worsen:    chaos("destroy us"),
 			maxOutage: 3 * time.Second, maxStalls: 2, losesWrites: true,
 		},
 		{
@@ -61,7 +60,7 @@ func faults() []fault {
 		},
 		{
 			name: "disk full", prepare: world.mountSmallDisk, begin: world.fillDisk, repair: world.freeDisk, lasts: 10 * time.Second,
-			maxOutage: time.Second, maxLogIn: time.Second,
+			maxOutage: time.Second, maxLogInDelay: time.Second,
 		},
 		{
 			name: "far region down", begin: chaos("kill ap"), repair: chaos("start ap"), lasts: 10 * time.Second,
@@ -111,11 +110,22 @@ func (f fault) runUnderLoad(w world, loads []*load) period {
 	time.Sleep(quietTime)
 	start := time.Now()
 	f.begin(w)
-	for _, l := range loads {
-		running.Go(l.logOutLeavers)
-	}
+	remaining := leavers
 	if f.worsen != nil {
+		var first sync.WaitGroup
+		for _, l := range loads {
+			first.Go(func() { l.logOutLeavers(leavers / 2) })
+		}
+		time.Sleep(detectionTime)
+		first.Wait()
 		f.worsen(w)
+		remaining -= leavers / 2
+	}
+	for _, l := range loads {
+		running.Go(func() {
+			l.replay("after the loss of the region that took the log-out")
+			l.logOutLeavers(remaining)
+		})
 	}
 	time.Sleep(f.lasts)
 	return period{start, time.Now()}
@@ -129,8 +139,16 @@ func (f fault) checkTargets(l *load, window period) {
 	if got.stalls > f.maxStalls {
 		t.Errorf("%s: %d stalls, want at most %d", framework, got.stalls, f.maxStalls)
 	}
-	if f.maxLogIn > 0 && got.slowestLogIn > f.maxLogIn {
-		t.Errorf("%s: a log-in took %v, want at most %v", framework, got.slowestLogIn, f.maxLogIn)
+	if got.longestStall > maxStall {
+		t.Errorf("%s: a stall lasted %v, want at most %v", framework, got.longestStall, maxStall)
+	}
+	if got.loggedOut > 0 {
+		t.Errorf("%s: %d users were logged out", framework, got.loggedOut)
+	}
+	if f.maxLogInDelay > 0 {
+		if delay := got.slowestLogIn - l.usualLogIn(window); delay > f.maxLogInDelay {
+			t.Errorf("%s: the fault delayed a log-in by %v, want at most %v", framework, delay, f.maxLogInDelay)
+		}
 	}
 	if f.far {
 		checkUsualLogIns(l, window)
@@ -140,11 +158,9 @@ func (f fault) checkTargets(l *load, window period) {
 // checkUsualLogIns compares the log-ins before the fault with those after its detection.
 func checkUsualLogIns(l *load, window period) {
 	const noise = 250 * time.Millisecond
-	var before, after time.Duration
+	before, after := l.usualLogIn(window), time.Duration(0)
 	for _, p := range l.logIns {
-		if p.end.Before(window.start) {
-			before = max(before, p.length())
-		} else if p.start.Sub(window.start) > detectionTime {
+		if p.start.Sub(window.start) > detectionTime {
 			after = max(after, p.length())
 		}
 	}

@@ -92,9 +92,9 @@ func (l *load) logIn(b *browser) {
 	l.record(func() { l.logIns = append(l.logIns, took) })
 }
 
-// logOutLeavers logs out one user after another, and replays the old cookies after each.
-func (l *load) logOutLeavers() {
-	for _, b := range l.users[readers+writers:] {
+// logOutLeavers logs out the next n leavers in turn, and replays the old cookies after each.
+func (l *load) logOutLeavers(n int) {
+	for _, b := range l.users[readers+writers+len(l.replays):][:n] {
 		l.replays = append(l.replays, b.copyAt(l.site))
 		l.logOuts = append(l.logOuts, l.repeat("log out", func() bool { return l.served(b.logOut()) }))
 		l.replay("just after a log-out")

@@ -43,25 +43,38 @@ func gaps(pages []response, window period) (between []period) {
 	return between
 }
 
-// countStalls counts the waits that exceed the threshold. Those that overlap count once.
-func countStalls(waits []period) (stalls int) {
+// findStalls returns the waits that exceed the threshold, and joins those that overlap.
+func findStalls(waits []period) (stalls []period) {
 	slices.SortFunc(waits, func(a, b period) int { return a.start.Compare(b.start) })
-	var stalledUntil time.Time
 	for _, wait := range waits {
-		if wait.length() <= stallThreshold || !wait.end.After(stalledUntil) {
-			continue
+		switch last := len(stalls) - 1; {
+		case wait.length() <= stallThreshold:
+		case last < 0 || !wait.overlaps(stalls[last]):
+			stalls = append(stalls, wait)
+		case wait.end.After(stalls[last].end):
+			stalls[last].end = wait.end
 		}
-		if !wait.start.Before(stalledUntil) {
-			stalls++
-		}
-		stalledUntil = wait.end
 	}
 	return stalls
+}
+
+// usualLogIn returns the time of the slowest log-in before the window. Most of it is the password's hash.
+func (l *load) usualLogIn(window period) (usual time.Duration) {
+	for _, p := range l.logIns {
+		if p.end.Before(window.start) {
+			usual = max(usual, p.length())
+		}
+	}
+	if usual == 0 {
+		l.t.Errorf("%s: no log-in ended before the fault", l.site.framework)
+	}
+	return usual
 }
 
 // figures is what the users of a site saw during a window.
 type figures struct {
 	outage                                   time.Duration // the longest time without a successful page
+	longestStall                             time.Duration
 	slowestPage, slowestLogIn, slowestLogOut time.Duration
 	stalls, pages, failed, loggedOut         int
 }
@@ -82,7 +95,8 @@ func (l *load) measure(window period) figures {
 		f.slowestPage = max(f.slowestPage, r.length())
 		waits = append(waits, r.period)
 	}
-	f.stalls = countStalls(waits)
+	stalls := findStalls(waits)
+	f.stalls, f.longestStall = len(stalls), longest(stalls, window)
 	return f
 }
 
@@ -105,7 +119,7 @@ func TestMeasure_CountsSlowPagesAndAnOutageAtTheEnd(t *testing.T) {
 		{period: seconds(3, 4), status: 200},
 		{period: seconds(5, 6), status: 503},
 	}}
-	want := figures{outage: 4 * time.Second, slowestPage: 2 * time.Second, stalls: 2, pages: 5, failed: 1}
+	want := figures{outage: 4 * time.Second, longestStall: 4 * time.Second, slowestPage: 2 * time.Second, stalls: 2, pages: 5, failed: 1}
 	if got := l.measure(seconds(0, 8)); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
