@@ -12,10 +12,10 @@ import { sendError } from "./http.js";
 import { posts } from "./posts.js";
 import { profiles } from "./profiles.js";
 
-const { PANGEA_ADDRESSES = "http://localhost:8081", PANGEA_TOKEN, SECRET } = process.env;
+const { PANGEA_ADDRESSES = "http://localhost:8081", PANGEA_TOKEN: token, SECRET } = process.env;
 if (!SECRET) throw new Error("Set SECRET to a long random text, the same in every region.");
 
-const client = new Client({ addresses: PANGEA_ADDRESSES.split(","), token: PANGEA_TOKEN });
+const client = new Client({ addresses: PANGEA_ADDRESSES.split(","), token, timeout: 2500 });
 const sessions = session({
   store: new PangeaSessionStore({ client }),
   secret: SECRET,
