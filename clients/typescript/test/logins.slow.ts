@@ -88,7 +88,7 @@ describe("log-ins", () => {
     await sandbox.chaos("partition", "us");
     assert.equal(await late.text(`${url}/login/late`), "ok");
     assert.equal(await leaver.text(`${url}/logout`), "ok");
-    const inEU = new Client({ ...options, addresses: [sandbox.regions.eu!] });
+    const inEU = new Client({ ...options, addresses: [sandbox.regions.eu] });
     const farSite = await serveSite(t, new PangeaSessionStore({ client: inEU, userOf: (data) => data.user }), inEU);
     const far = new Browser();
     assert.equal(await far.text(`${farSite}/login/banned`), "ok");
