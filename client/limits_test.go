@@ -21,6 +21,9 @@ func TestConnections_AreBoundedApartFromFeeds(t *testing.T) {
 	var calls sync.WaitGroup
 	arrived, release := make(chan struct{}, limit+1), make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/readyz" { // Slow calls start probes, which have their own connections.
+			return
+		}
 		if r.URL.Path == "/changes" {
 			w.Header().Set("Content-Type", "text/event-stream")
 			_, _ = io.WriteString(w, "event: start\nid: us=1\ndata: {}\n\n")

@@ -123,10 +123,13 @@ func TestLoad_KeysFollowZipf(t *testing.T) {
 		keys[r.URL.Path]++
 	}))
 	defer server.Close()
-	send(t, load.Load{Duration: 4 * time.Second}, strings.TrimPrefix(server.URL, "http://"))
-	mu.Lock()
-	defer mu.Unlock()
-	first, second := float64(keys["/profile/1"]), float64(keys["/profile/2"])
+	var first, second float64
+	for seed := 1; seed <= 15 && second < 500; seed++ {
+		send(t, load.Load{Duration: 2 * time.Second, Seed: seed}, strings.TrimPrefix(server.URL, "http://"))
+		mu.Lock()
+		first, second = float64(keys["/profile/1"]), float64(keys["/profile/2"])
+		mu.Unlock()
+	}
 	if ratio := first / second / math.Pow(2, load.ZipfExponent); second < 150 || ratio < 0.8 || ratio > 1.25 {
 		t.Errorf("key 1 came %v times and key 2 %v times, want 2^%v times as often", first, second, load.ZipfExponent)
 	}
