@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
 )
@@ -78,4 +81,39 @@ func (w *World) waitForState(ctx context.Context, name string, want awaitableSta
 			return err
 		}
 	}
+}
+
+// maxReconnectWait bounds AwaitReconnection.
+const maxReconnectWait = 5 * time.Second
+
+// AwaitReconnection waits until running regions with healthy links have each received a new report from the other.
+// Before that they refuse requests that need a peer which was unreachable. A timeout is not an error.
+func (w *World) AwaitReconnection(ctx context.Context) {
+	begun := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, maxReconnectWait)
+	defer cancel()
+	s := w.Status(ctx)
+	for _, r := range w.Topology.Regions {
+		isAwaited := func(p region.PeerStatus) bool {
+			return s.canCommunicate(r.Name, p.Region) && p.SecondsSinceLastReport > time.Since(begun).Seconds()
+		}
+		_ = poll.Until(ctx, awaitPollInterval, func() (bool, error) {
+			if !s.responds(r.Name) {
+				return true, nil
+			}
+			status, err := w.fetchStatus(ctx, r)
+			return !slices.ContainsFunc(status.Peers, isAwaited), err
+		})
+	}
+}
+
+func (s Status) responds(name string) bool {
+	return slices.ContainsFunc(s.Regions, func(r RegionStatus) bool { return r.Name == name && r.StatusError == "" })
+}
+
+// canCommunicate reports whether both regions respond, and no link between them has a fault.
+func (s Status) canCommunicate(a, b string) bool {
+	return s.responds(a) && s.responds(b) && !slices.ContainsFunc(s.Links, func(l LinkStatus) bool {
+		return (l.From == a && l.To == b || l.From == b && l.To == a) && l.NATS.Health != links.Healthy
+	})
 }

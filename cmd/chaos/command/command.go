@@ -31,7 +31,7 @@ Commits of a region's database, until it is healed or its Postgres starts again:
   pangea chaos stall eu                   nothing is committed; reads go on
   pangea chaos stall eu -mode answer      commits are durable, but not acknowledged
   pangea chaos stall eu -mode slow        each commit takes 100 ms more
-pangea chaos heal, heal us eu, heal eu: undo all of these.
+pangea chaos heal, heal us eu, heal eu: undo all of these, and wait up to 5 s for regions to reconnect.
 
 Parts: eu is its region's process; postgres-eu, router-eu, toxiproxy:
   pangea chaos kill eu                    kill -9
@@ -78,6 +78,13 @@ func New() *cli.Command {
 func runAction(ctx context.Context, c *cli.Command, act chaos.Action) error {
 	if err := act.Do(ctx); err != nil {
 		return err
+	}
+	if c.Name == "heal" { // A scenario does not wait, because it keeps to its timeline.
+		w, err := openWorld(ctx, c)
+		if err != nil {
+			return err
+		}
+		w.AwaitReconnection(ctx)
 	}
 	line := act.EffectDescription
 	if act.Fault != nil {
