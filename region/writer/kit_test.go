@@ -102,7 +102,7 @@ func (r *rig) start(t testing.TB, w *writer.Writer) (stop func()) {
 	done := make(chan error, 1)
 	go func() { done <- w.Run(ctx) }()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if r.tracker.Local() == nil || !w.QueuesAreOpen() {
+		if r.tracker.Local() == nil {
 			return "the writer has not opened the database"
 		}
 		return ""

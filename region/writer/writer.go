@@ -171,7 +171,9 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	ctx, stop := context.WithCancel(ctx)
 	w.session, w.background, w.entryDepsByRegion, w.hadSession = session, &backgroundGroup{ctx: ctx}, nil, true
 	defer w.background.Wait()
-	defer stop()
+	w.queues.setOpen(true) // The reloaded state can make the region ready, and a ready region must admit writes.
+	defer w.stopAccepting()
+	defer stop() // The jobs must not take the refusals for failures.
 	if err := w.reloadFromDatabase(ctx); err != nil {
 		return err
 	}
@@ -183,9 +185,6 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	if isReconnect {
 		w.cfg.Logger.Info("the database is open again", region.EntryAttr(session.Head().Origin, session.Head().Seq))
 	}
-	w.queues.setOpen(true)
-	defer w.stopAccepting()
-	defer stop() // The jobs must not take the refusals for failures.
 	w.background.Go(func() { w.cfg.RunInBackground(ctx) })
 	for ctx.Err() == nil {
 		if err := w.step(ctx); err != nil {
