@@ -46,7 +46,7 @@ func BenchmarkConsume_Backlog(b *testing.B) {
 
 // fill serves a stream of some entries of n events each.
 func fill(b *testing.B, entries, n int) *stream.Server {
-	server, err := stream.Serve(stream.Config{
+	server, err := stream.Serve(b.Context(), stream.Config{
 		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: b.TempDir(), StreamBytes: 8 << 30, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

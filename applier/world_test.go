@@ -62,7 +62,7 @@ func newWorld(t testing.TB, rtt time.Duration) *world {
 func (w *world) serve(t testing.TB) {
 	t.Helper()
 	var err error
-	if w.server, err = stream.Serve(w.cfg); err != nil {
+	if w.server, err = stream.Serve(t.Context(), w.cfg); err != nil {
 		t.Fatal(err)
 	}
 	server := w.server

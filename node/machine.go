@@ -25,7 +25,7 @@ import (
 type Machine interface {
 	Now() time.Time
 	OpenStore(ctx context.Context, cfg store.Config) (Store, error)
-	ServeStream(cfg stream.Config) (Stream, error)
+	ServeStream(ctx context.Context, cfg stream.Config) (Stream, error)
 	ConnectCluster(cfg stream.ClusterConfig) (Stream, error)
 	DialPeer(cfg stream.PeerConfig) (Peer, error)
 	Listen(address string) (net.Listener, error)
@@ -93,8 +93,8 @@ func (realMachine) OpenStore(ctx context.Context, cfg store.Config) (Store, erro
 	return writer.Postgres{Store: s}, nil
 }
 
-func (realMachine) ServeStream(cfg stream.Config) (Stream, error) {
-	return adaptServer(stream.Serve(cfg))
+func (realMachine) ServeStream(ctx context.Context, cfg stream.Config) (Stream, error) {
+	return adaptServer(stream.Serve(ctx, cfg))
 }
 
 func (realMachine) ConnectCluster(cfg stream.ClusterConfig) (Stream, error) {

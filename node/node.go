@@ -91,7 +91,10 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	n.monitor = newMonitor(n)
 	n.openWriter()
-	for _, open := range []func() error{n.openStream, func() error { return n.applyTopology(cfg.Topology) }, n.openRelayAndBootstrapper, n.openAPI} {
+	if err := n.openStream(ctx); err != nil {
+		return nil, err
+	}
+	for _, open := range []func() error{func() error { return n.applyTopology(cfg.Topology) }, n.openRelayAndBootstrapper, n.openAPI} {
 		if err := open(); err != nil {
 			return nil, err
 		}

@@ -118,7 +118,7 @@ func (n *Node) runRetention(ctx context.Context) error {
 }
 
 // openStream opens the region's own stream and prepares to ship to it.
-func (n *Node) openStream() (err error) {
+func (n *Node) openStream(ctx context.Context) (err error) {
 	streamBytes := n.cfg.Topology.Retention.MaxStreamBytes
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
 		n.stream, err = n.cfg.Machine.ConnectCluster(stream.ClusterConfig{
@@ -126,7 +126,7 @@ func (n *Node) openStream() (err error) {
 			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
-		n.stream, err = n.cfg.Machine.ServeStream(stream.Config{
+		n.stream, err = n.cfg.Machine.ServeStream(ctx, stream.Config{
 			Region: n.cfg.Region, ListenAddress: n.localRegion.NATS, MonitorAddress: n.localRegion.NATSMonitor, StoreDir: n.cfg.StoreDir,
 			StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})

@@ -65,7 +65,7 @@ func TestStock_IsFrozenIfTheStreamIsBeingRefilled(t *testing.T) {
 	openShop(t, w, 5)
 	own := crdt.Origin{Region: "us", Epoch: w.Status(t, "us").Epoch}
 	w.Stop(t, "us")
-	server, err := stream.Serve(stream.Config{
+	server, err := stream.Serve(t.Context(), stream.Config{
 		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: w.Config("us").StoreDir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -25,7 +25,7 @@ var us = crdt.Origin{Region: "us", Epoch: 1}
 
 func serve(t testing.TB, dir string) *stream.Server {
 	t.Helper()
-	s, err := stream.Serve(stream.Config{
+	s, err := stream.Serve(t.Context(), stream.Config{
 		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: dir, StreamBytes: 64 << 20, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

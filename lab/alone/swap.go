@@ -76,7 +76,7 @@ func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region,
 	if err := w.Processes.Kill("region-" + peer.Name); err != nil {
 		return nil, err
 	}
-	server, err := stream.Serve(stream.Config{
+	server, err := stream.Serve(ctx, stream.Config{
 		Region: peer.Name, ListenAddress: peer.NATS, StoreDir: dir, StreamBytes: 1 << 30, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 // securedServer runs the embedded server of us, in a world with TLS only.
 func securedServer(t *testing.T) (*stream.Server, *topology.Topology) {
 	world := trusttest.WithTLS(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
-	s, err := stream.Serve(stream.Config{
+	s, err := stream.Serve(t.Context(), stream.Config{
 		Region: "us", ListenAddress: "127.0.0.1:0", StoreDir: t.TempDir(), StreamBytes: 8 << 20, Trust: trusttest.WatchCredentials(t, world, trust.PeerIdentity("us")), Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -34,8 +35,9 @@ const (
 	startLogInterval = 10 * time.Second
 )
 
-// Serve starts an embedded server and returns once it accepts connections.
-func Serve(cfg Config) (*Server, error) {
+// Serve starts an embedded server and returns once it accepts connections. If ctx is cancelled before that, Serve
+// returns at once, and the server stops when it has read its stream, which NATS cannot interrupt.
+func Serve(ctx context.Context, cfg Config) (*Server, error) {
 	opts, err := cfg.options()
 	if err != nil {
 		return nil, fmt.Errorf("stream: %w", err)
@@ -49,11 +51,22 @@ func Serve(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.dirID = directoryID(s.dir)
-	if err := s.start(opts, newLogger(cfg.Logger)); err != nil {
+	started := make(chan error, 1)
+	go func() { started <- s.start(opts, newLogger(cfg.Logger)) }()
+	select {
+	case err = <-started:
+		if err == nil {
+			return s, nil
+		}
 		_ = s.Close()
-		return nil, fmt.Errorf("start NATS for %s on %s: %w", cfg.Region, cfg.ListenAddress, err)
+	case <-ctx.Done():
+		err = ctx.Err()
+		go func() {
+			<-started
+			_ = s.Close()
+		}()
 	}
-	return s, nil
+	return nil, fmt.Errorf("start NATS for %s on %s: %w", cfg.Region, cfg.ListenAddress, err)
 }
 
 func (s *Server) start(opts *server.Options, log *logger) (err error) {

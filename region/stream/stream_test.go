@@ -35,7 +35,7 @@ func config(t testing.TB) stream.Config {
 
 func serve(t testing.TB, cfg stream.Config) *stream.Server {
 	t.Helper()
-	s, err := stream.Serve(cfg)
+	s, err := stream.Serve(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestServe_TakenPortIsOneClearError(t *testing.T) {
 		cfg := config(t)
 		set(&cfg)
 		begin := time.Now()
-		s, err := stream.Serve(cfg)
+		s, err := stream.Serve(t.Context(), cfg)
 		if err == nil {
 			_ = s.Close()
 			t.Fatal("a server started on a port that is taken")
@@ -133,7 +133,7 @@ func TestServe_TakenPortIsOneClearError(t *testing.T) {
 func TestServe_RefusesAStoreInUse(t *testing.T) {
 	cfg := config(t)
 	s := serve(t, cfg)
-	if _, err := stream.Serve(cfg); err == nil || !strings.Contains(err.Error(), "used by another process") {
+	if _, err := stream.Serve(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "used by another process") {
 		t.Fatalf("second server on one store: %v", err)
 	}
 	if err := s.Close(); err != nil {
@@ -152,7 +152,7 @@ func TestServe_RefusesBadConfig(t *testing.T) {
 	} {
 		cfg := config(t)
 		set(&cfg)
-		if s, err := stream.Serve(cfg); err == nil {
+		if s, err := stream.Serve(t.Context(), cfg); err == nil {
 			_ = s.Close()
 			t.Errorf("%+v was accepted", cfg)
 		}

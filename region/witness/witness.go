@@ -55,7 +55,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	}()
 	here := cfg.Topology.Witness.WithListenAddresses()
 	const reportsOnly = 2 << 20 // stream size in bytes; minimal, because the witness publishes no log entries
-	w.server, err = stream.Serve(stream.Config{
+	w.server, err = stream.Serve(context.Background(), stream.Config{
 		Region: region.Witness, ListenAddress: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Trust: w.trust, Logger: cfg.Logger,
 	})
 	if err != nil {

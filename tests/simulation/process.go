@@ -166,7 +166,9 @@ func (p *process) OpenStore(_ context.Context, cfg store.Config) (node.Store, er
 }
 
 // ServeStream implements node.Machine.
-func (p *process) ServeStream(stream.Config) (node.Stream, error) { return streamServer{p}, nil }
+func (p *process) ServeStream(context.Context, stream.Config) (node.Stream, error) {
+	return streamServer{p}, nil
+}
 
 // ConnectCluster implements node.Machine. External NATS clusters are not simulated, so it returns the embedded stream.
 func (p *process) ConnectCluster(stream.ClusterConfig) (node.Stream, error) {
