@@ -153,6 +153,9 @@ func (t *Table[K, R]) FillMissing(missing CacheMisses[R], found Rows[R]) {
 }
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
+	if rows.IndexChange != nil { // Such a transaction changes no row, and its reads do not count as uses.
+		return
+	}
 	for name, cell := range t.selectRowChanges(rows) {
 		n, _ := t.valueOps.Measure(cell.New)
 		if n == 0 && t.existingKeys.knownEmpty() {

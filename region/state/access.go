@@ -19,6 +19,8 @@ type Access struct {
 	// WritesLifecycle is true if the record's expiry or tombstones may change.
 	WritesLifecycle bool
 	IdempotencyKey  string
+	// IndexChange is set if the transaction changes only the entries of that index.
+	IndexChange *index.Change
 }
 
 // AccessesOfWrites returns an Access for each write, and for each line of an atomic batch.
@@ -87,6 +89,9 @@ func (r *Rows) Accesses() (all []Access) {
 			}
 		}
 	}
+	for i := range all {
+		all[i].IndexChange = r.IndexChange
+	}
 	return all
 }
 
@@ -99,13 +104,17 @@ func (a *Access) IndexEntries(d index.Definition, stored func(name string) strin
 		}
 		return entries
 	}
-	before, after := entryOf(d, a.Key, stored), entryOf(d, a.Key, func(name string) string {
+	before := entryOf(d, a.Key, stored)
+	if len(a.Members) == 0 {
+		return []index.Entry{before}
+	}
+	after := entryOf(d, a.Key, func(name string) string {
 		if i := slices.IndexFunc(a.Members, func(f region.Field) bool { return f.Name == name }); i >= 0 {
 			return a.Members[i].Value
 		}
 		return stored(name)
 	})
-	if before == after && len(a.Members) > 0 {
+	if before == after {
 		return nil
 	}
 	return []index.Entry{before, after}

@@ -11,7 +11,7 @@ import (
 )
 
 // selectPrefsSources lists up to $3 prefs records with the prefix $2 after the key $1, with an index lookup for each unpacked one.
-// The size estimates what the writer loads: the indexed fields $4, and the first fields, which it tries to cache.
+// The size estimates what the writer loads: the indexed fields $4, and the first field, which shows the layout.
 // The placeholder is the condition that a field is not soft-deleted.
 const selectPrefsSources = `with recursive packed as materialized (
 		select key, 64 + octet_length(fields) as bytes from prefs_packed where key > $1 and key >= $2 order by key limit $3
@@ -21,7 +21,7 @@ const selectPrefsSources = `with recursive packed as materialized (
 		select (select min(key) from prefs_field where key > found), n + 1 from page where n < $3 and starts_with(found, $2)
 			and (found < (select max(key) from packed having count(*) = $3)) is not false
 	) select found, '', (select sum(64 + coalesce(octet_length(value), 0)) from (
-		(select value from prefs_field where key = found order by field limit 256)
+		(select value from prefs_field where key = found order by field limit 1)
 		union all
 		select (select value from prefs_field where key = found and field = name) from unnest($4::text[]) name) loaded),
 		(select true from prefs_field where key = found and %s order by field limit 1) is null
@@ -34,7 +34,12 @@ const selectPrefsSources = `with recursive packed as materialized (
 func (s *Store) IndexSourceRows(ctx context.Context, d index.Definition, after index.SourceRow, limit int) ([]index.SourceRow, error) {
 	query, args := s.indexSourceQuery(d, after, limit)
 	rows, _ := s.pool.Query(ctx, query, args...)
-	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[index.SourceRow])
+	var page []index.SourceRow
+	var row index.SourceRow
+	_, err := pgx.ForEachRow(rows, []any{&row.Key, &row.Member, &row.Bytes, &row.Deleted}, func() error {
+		page = append(page, row)
+		return nil
+	})
 	return page, wrapUnavailable("list the rows for an index", err)
 }
 

@@ -67,10 +67,10 @@ func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool)
 	}
 	hash := maphash.Comparable(r.seed, struct {
 		region.Ref
-		whole, lifecycle bool
-		idempotencyKey   string
-		period           time.Duration
-	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, key, now / recentAccessPeriod})
+		whole, lifecycle, isForIndex bool
+		idempotencyKey               string
+		period                       time.Duration
+	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, a.IndexChange != nil, key, now / recentAccessPeriod})
 	for _, m := range a.Members {
 		hash += maphash.String(r.seed, m.Name)
 	}

@@ -1,7 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/jackc/pgx/v5"
@@ -35,8 +37,9 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 	prefs := s.classes.prefs.queuePrefetch(b, byClass[region.Prefs])
 	stored := s.classes.queuePrefetches(b, byClass, prefs)
 	err := s.readDurable(ctx, &b.Batch, isSample)
+	whyUncached := cmp.Or(err, checkWorthCaching(accesses))
 	for _, end := range b.leases {
-		end(err)
+		end(whyUncached)
 	}
 	if fields := prefs.remainingFields(b); err == nil && fields.Len() > 0 {
 		err = s.sendReads(ctx, fields, isSample)
@@ -49,6 +52,14 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 		return err
 	}
 	return s.sendReads(ctx, entries, isSample)
+}
+
+// checkWorthCaching returns an error if only an index needs the rows. A build reads every record once, and would fill the cache.
+func checkWorthCaching(accesses []*state.Access) error {
+	if slices.ContainsFunc(accesses, func(a *state.Access) bool { return a.IndexChange == nil }) {
+		return nil
+	}
+	return errors.New("the rows were read only for an index")
 }
 
 // queuePrefetches queues the queries for the other tables of records. Once they have run, the result returns the values from
@@ -124,7 +135,7 @@ func (b *prefetchBatch) memberNames(a *state.Access) (names []string) {
 func queueIndexPrefetch(b *pgx.Batch, ix index.Stored, accesses []*state.Access, stored func(region.Ref, string) string) {
 	var sortKeys [][]byte
 	for _, a := range accesses {
-		if ix.Stale || !ix.Covers(a.Key) {
+		if ix.Stale || !ix.Covers(a.Key) || a.IndexChange != nil && a.IndexChange.ID != ix.ID {
 			continue
 		}
 		for _, e := range a.IndexEntries(ix.Definition, func(name string) string { return stored(a.Ref, name) }) {

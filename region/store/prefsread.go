@@ -19,7 +19,7 @@ import (
 type prefsTx struct {
 	store          prefsStore
 	rows           *state.Rows
-	usesCache      bool // false while a snapshot is installed, which does not update the cache
+	usesCache      bool // false for a snapshot, which does not update the cache, and for an index build, which would fill it
 	records        map[string]*prefsRecord
 	query          storedPrefsQuery // the records that are yet to be read
 	wholeLoadsLeft int              // how many more unpacked records may be read as a whole
@@ -60,10 +60,10 @@ func (w *Session) prefsTxOf(rows *state.Rows) *prefsTx {
 	if w.prefs.rows == rows {
 		return &w.prefs
 	}
-	w.prefs = prefsTx{store: w.store.classes.prefs, rows: rows, usesCache: true}
+	w.prefs = prefsTx{store: w.store.classes.prefs, rows: rows, usesCache: rows.IndexChange == nil}
 	if rows.RewritesPrefs {
 		w.prefs.wholeLoadsLeft = math.MaxInt
-	} else if !w.store.cold.isCold() {
+	} else if w.prefs.usesCache && !w.store.cold.isCold() {
 		w.prefs.wholeLoadsLeft = rowcache.MaxWholeRecordLoads
 	}
 	return &w.prefs

@@ -30,7 +30,7 @@ func (t *classTable[K, R]) queueWrites(b *bulk.Batch, rows *state.Rows) {
 }
 
 // queueReads implements dataClassStore. For a tag or field it loads the whole record, so that later reads hit the
-// cache, unless the record is large or its other rows might have to be read from disk.
+// cache, unless the record is large or its other rows might have to be read from disk. An index build caches nothing.
 func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
 	cells := t.rowChangesOf(rows)
 	if len(cells) == 0 {
@@ -41,11 +41,11 @@ func (t *classTable[K, R]) queueReads(b *pgx.Batch, rows *state.Rows) {
 	if len(missing.Keys) == 0 {
 		return
 	}
+	if rows.IndexChange != nil || t.selectTagsOrFieldsSQL != "" && t.store.cold.isCold() {
+		missing.KeysToLoadFully = nil
+	}
 	sql, args := t.selectByKeysSQL, []any{missing.Keys}
 	if t.selectTagsOrFieldsSQL != "" {
-		if t.store.cold.isCold() {
-			missing.KeysToLoadFully = nil
-		}
 		sql, args = t.selectTagsOrFieldsSQL, []any{missing.KeysToLoadFully, rowcache.MaxRowsPerKey + 1, missing.Keys, missing.MemberNames}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
