@@ -19,6 +19,8 @@ type Trial struct {
 	Writes       uint64            `json:"writes"`   // acknowledged writes, including the latency probes
 	Failed       uint64            `json:"failed"`
 	Errors       map[string]uint64 `json:"errors,omitempty"`
+	P50          time.Duration     `json:"p50_ns,omitempty"` // as in ResponseStats
+	P99          time.Duration     `json:"p99_ns,omitempty"`
 
 	// DrainTime is the time from the end of the load until replication finished, or -1 if the wait timed out.
 	DrainTime time.Duration `json:"drain_ns"`

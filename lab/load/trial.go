@@ -81,7 +81,7 @@ func (t *Trial) probeLatency(ctx context.Context, world *topology.Topology, m *m
 // addResults fills in the trial's throughput, lag and resource use from wrk's statistics and the sampled metrics. Call
 // it after the load has ended.
 func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
-	t.AchievedRate = responses.Rate()
+	t.AchievedRate, t.P50, t.P99 = responses.Rate(), responses.P50, responses.P99
 	t.Writes += responses.Writes
 	t.Failed += responses.Failed()
 	t.Errors = responses.Errors

@@ -37,7 +37,7 @@ func processesTable(t *load.Trial) report.Table {
 
 func latencyTable(t *load.Trial) report.Table {
 	table := report.Table{
-		Caption: fmt.Sprintf("Latency beside the load, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
+		Caption: fmt.Sprintf("Latency of the probe, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
 		Header:  []string{"", "median", "best", "worst"},
 	}
 	add := func(name string, of func(load.WindowStats) float64) {
@@ -48,6 +48,15 @@ func latencyTable(t *load.Trial) report.Table {
 	add("write p99", func(w load.WindowStats) float64 { return w.WriteP99 })
 	add("read p50", func(w load.WindowStats) float64 { return w.ReadP50 })
 	add("read p99", func(w load.WindowStats) float64 { return w.ReadP99 })
+	return table
+}
+
+func loadLatencyTable(f *findings) report.Table {
+	table := report.Table{Caption: "Latency of the load itself, in ms, over the whole run in the slowest region.", Header: []string{"", "p50", "p99"}}
+	table.Add("write", report.Milliseconds(f.P50), report.Milliseconds(f.P99))
+	if f.Users > 0 {
+		table.Add("read", report.Milliseconds(f.Reads.P50), report.Milliseconds(f.Reads.P99))
+	}
 	return table
 }
 

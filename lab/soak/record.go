@@ -28,9 +28,9 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 	t := f.Trial
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),
-		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
-			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
-		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t), periodsTable(f.Course)}, Charts: charts(t, f.Course), RawData: f,
+		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions. Beside it, a probe sends 100 operations/s "+
+			"to keys of its own, in an open loop. The probes of lag wait for version vectors, so the regions ship each entry at once. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
+		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t), loadLatencyTable(f), periodsTable(f.Course)}, Charts: charts(t, f.Course), RawData: f,
 	}
 	load.AssertAllAcknowledged(r, t)
 	if t.Load.Rate > 0 {
@@ -48,6 +48,9 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 	}
 	if f.Running {
 		r.Description += "\n\nThe world was already running and held its data before this run; the command did not start or fill it."
+	} else if filled := f.Users * population.RecordsPerUser; filled > 0 {
+		r.AcknowledgedWrites += uint64(filled)
+		r.Description += fmt.Sprintf("\n\nThe total of writes includes one for each of the %s records that were imported before the load.", humanize.Comma(int64(filled)))
 	}
 	r.AssertionGroup("").AssertConverged(f.Difference)
 	return r

@@ -9,12 +9,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/population"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/index"
@@ -47,8 +49,9 @@ func pangeaCommand(ctx context.Context, w *experiment.World) (*exec.Cmd, error) 
 	return cmd, nil
 }
 
-// fill imports the users, and waits until all regions have them.
+// fill imports the users, and waits until all regions have them. That may take about as long again.
 func fill(ctx context.Context, w *experiment.World, users int) error {
+	began := time.Now()
 	for _, table := range population.Tables() {
 		w.Logf("importing the %s records of %d users", table.Class, users)
 		cmd, err := pangeaCommand(ctx, w)
@@ -60,7 +63,9 @@ func fill(ctx context.Context, w *experiment.World, users int) error {
 			return err
 		}
 	}
-	_, err := w.AwaitReplication(ctx)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute+time.Since(began))
+	defer cancel()
+	_, err := meter.AwaitReplication(ctx, w.Regions)
 	return err
 }
 

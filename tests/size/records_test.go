@@ -21,17 +21,19 @@ import (
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
+// hasUsers reports whether an earlier run has imported the users into a kept world.
+func (w *world) hasUsers() bool {
+	imported, _ := os.ReadFile(filepath.Join(w.root, markerFile))
+	return string(imported) == strconv.Itoa(w.users)
+}
+
 func (w *world) importUsers(t *testing.T) {
-	marker := filepath.Join(w.root, markerFile)
-	if imported, _ := os.ReadFile(marker); string(imported) == strconv.Itoa(w.users) {
-		t.Skip("the world in PANGEA_SIZE_WORLD has its users")
-	}
 	for _, table := range population.Tables() {
 		cmd := w.pangea(t)
 		w.checkExit(t, cmd, table.Import(cmd, w.users))
 	}
 	w.awaitReplication(t)
-	must(t, os.WriteFile(marker, []byte(strconv.Itoa(w.users)), 0o644))
+	must(t, os.WriteFile(filepath.Join(w.root, markerFile), []byte(strconv.Itoa(w.users)), 0o644))
 }
 
 func (w *world) export(t *testing.T) {

@@ -78,6 +78,9 @@ func operate(t *testing.T, name string, records int, keptIn string) map[string]c
 	t.Run(name, func(t *testing.T) {
 		w := start(t, records/population.RecordsPerUser, keptIn)
 		for _, op := range operations() {
+			if op.name == "import" && w.hasUsers() {
+				continue
+			}
 			t.Run(op.name, func(t *testing.T) {
 				c := w.measure(func() { op.run(w, t) })
 				costs[op.name] = c
