@@ -13,6 +13,7 @@ import (
 // The clients and the chart can be installed straight from a checkout, so they repeat the version.
 func TestVersionsAgree(t *testing.T) {
 	const npmVersion = `"name": "@pangea-db/client",\s+"version": "(.*)"`
+	const fileName = `pangea(?:[-_]db(?:-client)?)?[-_:](\d+\.\d+\.\d+)`
 	for file, pattern := range map[string]string{
 		"internal/build/build.go":               `^const Release = "(\d+\.\d+\.\d+)"$`, // as common.sh reads it
 		"clients/python/src/pangea/__init__.py": `^__version__ = "(.*)"`,
@@ -21,7 +22,10 @@ func TestVersionsAgree(t *testing.T) {
 		"clients/typescript/src/index.ts":       `^export const VERSION.* = "(.*)"`,
 		"clients/typescript/README.md":          `pangea-db-client-(\S+)\.tgz`,
 		"packaging/helm/Chart.yaml":             `^(?:version|appVersion): ["']?([^"'\s]+)`,
-		"docs/releases.md":                      `pangea_([\d.]+)_`,
+		"docs/releases.md":                      fileName,
+		"docs/kubernetes.md":                    fileName,
+		"README.md":                             `\[release ([\d.]+)\]`,
+		"examples/social/package-lock.json":     npmVersion,
 	} {
 		text, err := os.ReadFile(filepath.Join("..", file))
 		if err != nil {
