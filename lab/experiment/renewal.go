@@ -49,13 +49,23 @@ func (l *Lab) currentRecord(ctx context.Context, name string) *report.Record {
 	return r
 }
 
-// codePaths returns Git's pathspec of the files that can affect a measurement: all but documentation and tests.
+// codePaths returns Git's pathspec of topology.yaml and the files from which the pangea program is built.
 func codePaths() []string {
-	return []string{"--", ".", ":(exclude)docs", ":(exclude)*.md", ":(exclude)*_test.go", ":(exclude)tests"}
+	return []string{
+		"--", "*.go", "go.mod", "go.sum", "topology.yaml",
+		// The program embeds these files.
+		"dashboards/console/page", "dashboards/console/dist/charts.*", "dashboards/console/dist/land.svg",
+		"dashboards/prometheus/alerts.yml", "dashboards/prometheus/prometheus.yml", "gen/audit/written.txt", "lab/load/*.lua",
+		"local/postgres/*.sql", "local/postgres/tuning.conf", "region/openapi/openapi.yaml", "region/store/*.sql",
+		// It does not import these.
+		":!*_test.go", ":!*/testdata/*", ":!tests", ":!docs", ":!clients", ":!packaging", ":!examples",
+		":!client/pangeahttp", ":!client/pangeatest", ":!dashboards/console/browser", ":!internal/tool",
+		":!cmd/chaos/main.go", ":!cmd/gen/main.go", ":!cmd/lab/main.go", ":!cmd/region/main.go", ":!cmd/router/main.go",
+	}
 }
 
 // sameCode reports whether two commits of the checkout at root have the same code. A commit with the suffix "+" had
-// unknown changes, and equals no other.
+// unknown changes, and equals no other. Nor does a commit that the checkout lacks, as after a rebase.
 func sameCode(ctx context.Context, root, a, b string) bool {
 	if strings.HasSuffix(a, "+") || strings.HasSuffix(b, "+") {
 		return false
@@ -63,25 +73,41 @@ func sameCode(ctx context.Context, root, a, b string) bool {
 	return a == b || exec.CommandContext(ctx, "git", slices.Concat([]string{"-C", root, "diff", "--quiet", "--end-of-options", a, b}, codePaths())...).Run() == nil
 }
 
-// measuredCommit returns the commit that a record names, given the one from which this program was built. The
-// checkout's HEAD may have moved since. Go also marks a build as modified if only records were, and that mark is dropped.
+// measuredCommit returns the commit that a record names: the last that changed the code, up to the one from which this
+// program was built. The checkout's HEAD may have moved since. Go marks a build with "+" if any file was modified, so
+// the mark is dropped if the checkout has exactly the code of that commit.
 func measuredCommit(ctx context.Context, root, built string) string {
 	head := GitCommit(ctx, root)
-	if base := strings.TrimSuffix(built, "+"); sameCode(ctx, root, base, head) {
-		return base
+	if built == "" {
+		return head
 	}
-	return cmp.Or(built, head)
+	base, modified := strings.CutSuffix(built, "+")
+	commit := lastCodeCommit(ctx, root, base)
+	if modified && !sameCode(ctx, root, commit, head) {
+		return commit + "+"
+	}
+	return commit
 }
 
-// GitCommit returns the hash of HEAD in the checkout at root. It appends "+" if any code is modified.
+// lastCodeCommit returns the last commit up to the given one that changed the code, or the given one if Git finds none.
+func lastCodeCommit(ctx context.Context, root, commit string) string {
+	id, err := exec.CommandContext(ctx, "git", append([]string{"-C", root, "rev-list", "-1", "--end-of-options", commit}, codePaths()...)...).Output()
+	if err != nil {
+		return commit
+	}
+	return cmp.Or(strings.TrimSpace(string(id)), commit)
+}
+
+// GitCommit returns the last commit that changed the code in the checkout at root. It appends "+" if any code is modified.
 func GitCommit(ctx context.Context, root string) string {
 	id, err := exec.CommandContext(ctx, "git", "-C", root, "rev-parse", "HEAD").Output()
 	if err != nil {
 		return "" // no checkout, or no git
 	}
+	commit := lastCodeCommit(ctx, root, strings.TrimSpace(string(id)))
 	changes, err := exec.CommandContext(ctx, "git", append([]string{"-C", root, "status", "--porcelain"}, codePaths()...)...).Output()
 	if err != nil || len(changes) > 0 {
-		return strings.TrimSpace(string(id)) + "+"
+		return commit + "+"
 	}
-	return strings.TrimSpace(string(id))
+	return commit
 }
