@@ -117,7 +117,8 @@ type DataLossRound struct {
 	AckedWrites            AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
 
 	// LocalOnly omits everything that makes a region ship without delay: X-Ack: peer, stock, handles and routers.
-	LocalOnly bool `json:"local_only"`
+	LocalOnly bool                          `json:"local_only"`
+	byKind    map[WriteKind]AckedWriteStats // the parts of AckedWrites
 	sequences []*writeSequence
 }
 

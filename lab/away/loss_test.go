@@ -94,10 +94,19 @@ func TestSequence_LosesItsLastWrites(t *testing.T) {
 	}
 }
 
-func TestLoss_GivesTheLedgerEveryClass(t *testing.T) {
-	r := buildDataLossReport([]*DataLossResult{losses()})
+func TestLoss_GivesTheLedgerEveryClassByLoad(t *testing.T) {
+	f := losses()
+	f.Rounds = append(f.Rounds, DataLossRound{LocalOnly: true}, DataLossRound{LocalOnly: true})
+	for _, k := range allWriteKinds() {
+		f.add(&f.Rounds[0], k, AckedWriteStats{Total: 2})
+		if k.Ack == ackLocal && k.Class != stockClass {
+			f.add(&f.Rounds[1], k, AckedWriteStats{3, 1, 14600 * time.Microsecond})
+			f.add(&f.Rounds[2], k, AckedWriteStats{Total: 4})
+		}
+	}
+	r := buildDataLossReport([]*DataLossResult{f})
 	r.Name = "loss"
-	if page := string(report.RenderLedger(r)); strings.Count(page, "[0 of 2]") != 13 || !strings.Contains(page, "[1 of 2, 14.6 ms]") {
-		t.Errorf("want two figures for each of seven classes in\n%s", page)
+	if page := string(report.RenderLedger(r)); strings.Count(page, "[0 of 2]") != 9 || strings.Count(page, "[1 of 7, 14.6 ms]") != 5 {
+		t.Errorf("want five figures of the local-only load and nine of the mixed load in\n%s", page)
 	}
 }

@@ -15,7 +15,8 @@ import (
 
 const lossMethod = `In each round a random region fails under load at a random moment, and restarts some seconds later. A killed region keeps its disks, and a destroyed one
 loses its database and log. A write is lost if the region acknowledged it and no region has it afterwards. Its age is the time from the acknowledgement to the failure.
-Texts and stocks are counted by their final values. The other classes are checked against the client history, and removals of tags and fields are not counted.
+Texts and stocks are counted by their final values. The other classes are checked against the client history.
+Removals of tags and fields can be lost like other writes, but are not counted, because the history does not show whether a removal changed anything.
 
 The mixed load has all classes, with X-Ack: local and X-Ack: peer, and mostly passes through routers. It hides the cost of delayed shipping, because X-Ack: peer, stock,
 handles and waits for a version vector all make a region ship immediately. The first half of the rounds with destroyed disks therefore has a local-only load, without any of these.
@@ -26,8 +27,8 @@ A failure that also drops those bytes loses up to a link's one-way delay more. A
 func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	r := &report.Record{Title: "Writes lost when a region is killed or destroyed", Description: lossMethod, RawData: findings}
 	classes := report.Table{
-		Caption: "The writes that the failed region had acknowledged, in all rounds.",
-		Header:  []string{"fault", "class", "X-Ack", "acknowledged", "lost", "oldest lost ms"},
+		Caption: "The writes that the failed region had acknowledged, by load and without removals of tags and fields. The claims cover both loads.",
+		Header:  []string{"fault", "load", "class", "X-Ack", "acknowledged", "lost", "oldest lost ms"},
 	}
 	spread := report.Table{
 		Caption: "Medians and ranges of the rounds. Writes/s are those of the failed region. Seconds count from its restart.",
@@ -42,12 +43,8 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 		for i, x := range f.Rounds {
 			rounds.Add(f.Fault, i+1, x.Region, formatSeconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.AckedWrites.Lost, fmt.Sprintf("%.1f", x.AckedWrites.oldestLostMillis()), x.LogComparison.Missing)
 		}
-		for _, k := range allWriteKinds() {
-			a := f.AckedWrites[k]
-			classes.Add(f.Fault, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.1f", a.oldestLostMillis()))
-		}
-		f.addSummaryRow(&spread, "local-only", true)
-		f.addSummaryRow(&spread, "mixed", false)
+		f.addLoadRows(&classes, &spread, "local-only", true)
+		f.addLoadRows(&classes, &spread, "mixed", false)
 		back.Curves = append(back.Curves, report.NumberedCurve(f.Fault+" serves", f.Rounds, recoverySeconds), report.NumberedCurve(f.Fault+" converged", f.Rounds, convergenceSeconds))
 		gone.Curves = append(gone.Curves, report.NumberedCurve(f.Fault, f.Rounds, oldestLostMillis))
 		f.HistoryCheck.AddConsistencyRows(&properties, f.Fault)
@@ -59,16 +56,25 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	return r
 }
 
-// addSummaryRow summarises the rounds with one kind of load, if there are any.
-func (f *DataLossResult) addSummaryRow(t *report.Table, load string, localOnly bool) {
+// addLoadRows summarises the rounds with one kind of load, if there are any.
+func (f *DataLossResult) addLoadRows(classes, spread *report.Table, load string, localOnly bool) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(r DataLossRound) bool { return r.LocalOnly != localOnly })
 	if len(rounds) == 0 {
 		return
 	}
+	for _, k := range allWriteKinds() {
+		var a AckedWriteStats
+		for _, r := range rounds {
+			a = a.plus(r.byKind[k])
+		}
+		if a != (AckedWriteStats{}) {
+			classes.Add(f.Fault, load, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.1f", a.oldestLostMillis()))
+		}
+	}
 	of := func(figure func(DataLossRound) float64, format string) string {
 		return trend.SummariseBy(rounds, figure).FormatRange(format)
 	}
-	t.Add(f.Fault, load, len(rounds), of(writeRate, "%.0f"), of(lostWrites, "%.0f"), of(oldestLostMillis, "%.1f"), of(recoverySeconds, "%.1f"), of(convergenceSeconds, "%.1f"))
+	spread.Add(f.Fault, load, len(rounds), of(writeRate, "%.0f"), of(lostWrites, "%.0f"), of(oldestLostMillis, "%.1f"), of(recoverySeconds, "%.1f"), of(convergenceSeconds, "%.1f"))
 }
 
 func writeRate(r DataLossRound) float64          { return float64(r.AckedWrites.Total) / r.FaultDelay.Seconds() }

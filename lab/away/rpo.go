@@ -130,4 +130,8 @@ func (f *DataLossResult) roundOf(h *history.History, r *history.Record) (*DataLo
 
 func (f *DataLossResult) add(round *DataLossRound, k WriteKind, a AckedWriteStats) {
 	round.AckedWrites, f.AckedWrites[k] = round.AckedWrites.plus(a), f.AckedWrites[k].plus(a)
+	if round.byKind == nil {
+		round.byKind = map[WriteKind]AckedWriteStats{}
+	}
+	round.byKind[k] = round.byKind[k].plus(a)
 }

@@ -13,8 +13,11 @@ import (
 const ledgerPage = "# Consistency ledger\n\n" +
 	"This page shows what each class can lose, and the latency that it saves in return. `pangea exp ledger` generates it. " +
 	"Each figure links to its record, which names the command, build and machine.\n\n%s\n\n" +
-	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost in all rounds, with the age of the oldest. " +
+	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost, with the age of the oldest. " +
+	"Removals of tags and fields can be lost too, but are not counted. " +
 	"Bytes already sent still arrive. A region that is cut off before its disks are destroyed loses all writes since the cut.\n\n" +
+	"Default writes on destroyed disks are measured under a local-only load, in which regions delay shipping. " +
+	"The other RPO figures, and those of stocks and handles, are from a mixed load, in which regions ship immediately.\n\n" +
 	"Latencies are medians under light load, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
 	"[Performance](performance.md) has latencies under heavy load.\n\n" +
 	"## Why these models\n\n" +
@@ -104,12 +107,22 @@ func (l ledger) lossesAndLatencies(class region.Class) []string {
 	if class == region.Handle {
 		defaultAck, local, remote = "peer", "none", l.latency(`handle of [^;]+`)
 	}
-	return []string{l.loss("killed", class, defaultAck), l.loss("destroyed", class, defaultAck), l.loss("destroyed", class, "peer"), local, remote}
+	defaultLoad := localOnlyLoad
+	if class == region.Stock || class == region.Handle { // These always ship immediately.
+		defaultLoad = mixedLoad
+	}
+	return []string{
+		l.loss("killed", mixedLoad, class, defaultAck), l.loss("destroyed", defaultLoad, class, defaultAck), l.loss("destroyed", mixedLoad, class, "peer"),
+		local, remote,
+	}
 }
 
-// loss returns how many acknowledged writes the fault lost.
-func (l ledger) loss(fault string, class region.Class, ack string) string {
-	found := l.find("loss", fmt.Sprintf(`%s;%s;%s;([1-9]\d*);(\d+);([\d.]+)`, fault, class, ack))
+// These patterns match the load in a row of the loss record. A record that names no load had the mixed one.
+const localOnlyLoad, mixedLoad = `local-only;`, `(?:mixed;)?`
+
+// loss returns how many acknowledged writes the fault lost under the load.
+func (l ledger) loss(fault, load string, class region.Class, ack string) string {
+	found := l.find("loss", fmt.Sprintf(`%s;%s%s;%s;([1-9]\d*);(\d+);([\d.]+)`, fault, load, class, ack))
 	if len(found) == 0 {
 		return notMeasured
 	}

@@ -25,7 +25,7 @@ func TestLedger_IsThatOfTheCommittedRecords(t *testing.T) {
 
 func TestLedger_ShowsWhatIsBrokenOrMissing(t *testing.T) {
 	r := record("loss", 1)
-	r.Tables[0].Rows = [][]string{{"killed", "tags", "local", "0", "0", "0.0"}, {"destroyed", "tags", "local", "90", "2", "7.5"}}
+	r.Tables[0].Rows = [][]string{{"killed", "mixed", "tags", "local", "0", "0", "0.0"}, {"destroyed", "local-only", "tags", "local", "90", "2", "7.5"}}
 	r.Assert(false, "nothing durable is missing", "1 is")
 	const want = "| not measured | [**BROKEN**: 2 of 90, 7.5 ms](results/loss.md) | not measured |"
 	if page := string(RenderLedger(r)); !strings.Contains(page, want) || strings.Count(page, "results/") != 1 {
