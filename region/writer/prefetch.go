@@ -36,6 +36,7 @@ func textsOfWrites(writes []region.Write) (keys []string) {
 }
 
 // prefetchEntries reads what entries will need. A few rows go ahead of bulk work, because a client may wait for them.
+// Beside many requests, all rows queue with those, which would otherwise get most of the connections.
 func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
 	var texts []string
 	for _, e := range entries {
@@ -46,7 +47,8 @@ func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
 		}
 	}
 	w.preloadTexts(ctx, texts)
-	w.store.Prefetch(ctx, rowsOfEntries(entries...) > maxRowsOfSmallBatch, func() []state.Access { return state.AccessesOfEntries(entries) })
+	isBulk := rowsOfEntries(entries...) > maxRowsOfSmallBatch && w.queues.admittedRequests() <= maxRowsOfSmallBatch
+	w.store.Prefetch(ctx, isBulk, func() []state.Access { return state.AccessesOfEntries(entries) })
 }
 
 // prefetchInBackground prefetches for the entries of log, which were just read from the inbox. They are not applied

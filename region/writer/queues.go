@@ -59,6 +59,12 @@ func (q *queues) release(r *request) {
 	q.admitted[r.kind]--
 }
 
+func (q *queues) admittedRequests() int {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.admitted[schedule.Requests]
+}
+
 // push queues r, or fails it if the queues are closed.
 func (q *queues) push(r *request) {
 	q.mu.Lock()

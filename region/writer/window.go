@@ -87,12 +87,14 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 	return append(results, make([]region.Result, left)...), append(errs, slices.Repeat([]error{refusal}, left)...)
 }
 
-// firstPartOf returns how many of the delivered entries are prefetched and stored together.
+// firstPartOf returns how many of the delivered entries are prefetched and stored together. A peer delivers one
+// part at a time, so a part must be larger than what the local clients have in progress, or they would outrun it.
 func (w *Writer) firstPartOf(entries []*region.Entry) (n int) {
 	if !w.store.IsCold() {
 		return len(entries)
 	}
-	for rows := 0; n < len(entries) && rows < rowsPerPart; n++ {
+	limit := max(rowsPerPart, 2*min(w.queues.admittedRequests(), windowWrites))
+	for rows := 0; n < len(entries) && rows < limit; n++ {
 		rows += rowsOfEntries(entries[n])
 	}
 	return n

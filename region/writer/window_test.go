@@ -3,6 +3,8 @@ package writer_test
 import (
 	"context"
 	"errors"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -47,5 +49,50 @@ func TestDoAll_ColdBatchesArePrefetchedJustAhead(t *testing.T) {
 	err := errors.Join(<-outcomes, <-outcomes, <-outcomes, <-outcomes)
 	if !errors.Is(err, region.ErrOverloaded) || committed.Load() != 4201 || ahead.Load() > 400 {
 		t.Errorf("%d writes were committed, and up to %d prefetched ahead: %v", committed.Load(), ahead.Load(), err)
+	}
+}
+
+// crowdedStore keeps single writes in their prefetch until release is closed, and records the other prefetches.
+type crowdedStore struct {
+	coldStore
+	arrived        sync.WaitGroup
+	release        chan struct{}
+	bulk, requests []int
+}
+
+func (s *crowdedStore) Prefetch(_ context.Context, isBulk bool, accesses func() []state.Access) {
+	switch n := len(accesses()); {
+	case n == 1:
+		s.arrived.Done()
+		<-s.release
+	case isBulk:
+		s.bulk = append(s.bulk, n)
+	default:
+		s.requests = append(s.requests, n)
+	}
+}
+
+func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
+	t.Parallel()
+	r := &rig{dsn: newDatabase(t)}
+	r.store, r.tracker, _ = r.open(t, r.dsn, nil)
+	s := &crowdedStore{coldStore: coldStore{Postgres: writer.Postgres{Store: r.store}}, release: make(chan struct{})}
+	r.writer = writer.New(writer.Config{Region: "us"}, s, r.tracker)
+	r.run(t, r.writer)
+	peer := newRemote("eu")
+	peer.backlog(1200, 100)
+	deliver(t, r.writer, peer.log[:6]...)
+
+	var clients sync.WaitGroup
+	defer clients.Wait()
+	defer close(s.release)
+	s.arrived.Add(300)
+	for range 300 {
+		clients.Go(func() { _, _ = r.writer.Do(t.Context(), incr("a")) })
+	}
+	s.arrived.Wait()
+	deliver(t, r.writer, peer.log[6:]...)
+	if !slices.Equal(s.bulk, []int{300, 300}) || !slices.Equal(s.requests, []int{600}) {
+		t.Errorf("the parts %v were prefetched as bulk work, and %v with the requests", s.bulk, s.requests)
 	}
 }
