@@ -12,20 +12,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-const (
-	maxChunkRows  = 1000 // the limit of one read
-	maxChunkBytes = 1 << 20
-	// maxRunningChunks lets the round trips of handles overlap, and leaves half of a region's 16 batch slots to others.
-	maxRunningChunks = 8
-	retryPause       = 500 * time.Millisecond
-)
+const retryPause = 500 * time.Millisecond
 
 // importer runs one import.
 type importer struct {
@@ -33,16 +25,9 @@ type importer struct {
 	records               *recordReader
 	report                *report
 	check, merge, restock bool
-	retryFor              time.Duration // how long a chunk is retried while no other chunk succeeds
+	retryFor              time.Duration // how long a chunk is retried while no chunk makes progress
 	tagsAreNew            atomic.Bool   // whether the latest chunk had only single tags that the region lacked
 	successes             atomic.Int64
-}
-
-// chunk is a group of consecutive rows that are imported together.
-type chunk struct {
-	records []*record
-	bytes   int
-	task    errgroup.Group
 }
 
 // run imports all rows. If the input breaks off, it finishes the rows before that point.
@@ -50,9 +35,9 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var running []*chunk
-	for bytes := 0; inputErr == nil || len(running) > 0; running = slices.Delete(running, 0, 1) {
+	for bytes, maxRows := 0, minChunkRows; inputErr == nil || len(running) > 0; running = slices.Delete(running, 0, 1) {
 		for inputErr == nil && len(running) < maxRunningChunks && bytes < maxRunningChunks*maxChunkBytes {
-			c := &chunk{}
+			c := &chunk{maxRows: maxRows}
 			inputErr = im.records.fillChunk(c)
 			c.task.Go(func() error { return im.importChunk(ctx, c) })
 			running, bytes = append(running, c), bytes+c.bytes
@@ -63,7 +48,7 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 		if err := im.report.add(running[0].records); err != nil {
 			return err
 		}
-		bytes -= running[0].bytes
+		bytes, maxRows = bytes-running[0].bytes, running[0].nextMaxRows(im.retryFor)
 		read, total := im.records.mapping.reader.Progress()
 		im.report.progress.Update(im.report.rows, read, total)
 		if inputErr == input.ErrIdle && len(running) == 1 { // All rows so far are done, so wait for more.
@@ -78,10 +63,11 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 
 // importChunk imports the valid rows of c. Each retry begins with a read, and so repeats only what is missing.
 func (im *importer) importChunk(ctx context.Context, c *chunk) error {
+	defer func(begun time.Time) { c.took = time.Since(begun) }(time.Now())
 	valid := slices.DeleteFunc(slices.Clone(c.records), func(r *record) bool { return r.err != nil })
 	onlyAdds := !im.check && len(valid) > 0 && !slices.ContainsFunc(valid, func(r *record) bool { return len(r.tags) != 1 || r.expires != nil })
 	if !onlyAdds || !im.tagsAreNew.Load() || !im.addTagsUnread(ctx, valid) {
-		if err := im.retry(ctx, func() error { return im.attempt(ctx, valid) }); err != nil {
+		if err := im.retry(ctx, func() error { return im.attempt(ctx, c, valid) }); err != nil {
 			return err
 		}
 	}
@@ -126,9 +112,9 @@ func (im *importer) retry(ctx context.Context, attempt func() error) error {
 	return nil
 }
 
-func (im *importer) attempt(ctx context.Context, records []*record) error {
+func (im *importer) attempt(ctx context.Context, of *chunk, records []*record) error {
 	stored, err := im.read(ctx, records)
-	w := writer{importer: im, err: err}
+	w, missing := writer{importer: im, err: err}, 0
 	for _, r := range records {
 		if r.err = nil; w.err != nil {
 			break
@@ -142,9 +128,15 @@ func (im *importer) attempt(ctx context.Context, records []*record) error {
 			continue
 		}
 		c := im.compare(r, stored)
+		if c.content != "" {
+			missing++
+		}
 		if r.difference = cmp.Or(r.difference, c.content, c.expiry); !im.check {
 			w.write(ctx, r, c)
 		}
+	}
+	if w.err == nil {
+		im.noteMissing(of, missing)
 	}
 	w.flush(ctx)
 	// The next read may miss an edit whose outcome is unknown, and a repeated edit would double its text. So the cause is
@@ -153,6 +145,14 @@ func (im *importer) attempt(ctx context.Context, records []*record) error {
 		return fmt.Errorf("%v; wait until the region is back", w.err)
 	}
 	return w.err
+}
+
+// noteMissing counts an attempt that has timed out as a success if it has written some records of c.
+func (im *importer) noteMissing(c *chunk, missing int) {
+	if missing < c.missing {
+		im.successes.Add(1)
+	}
+	c.missing = min(missing, cmp.Or(c.missing, missing)) // Another region may have fewer of them.
 }
 
 // isTemporary reports whether another attempt may succeed.

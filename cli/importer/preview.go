@@ -20,7 +20,7 @@ const previewRecords = 10
 
 // preview implements --dry-run. It prints the first records, and a summary of the first chunk.
 func preview(records *recordReader, rp *report) error {
-	var c chunk
+	c := chunk{maxRows: maxChunkRows}
 	inputErr := records.fillChunk(&c)
 	if inputErr == io.EOF || inputErr == input.ErrIdle {
 		inputErr = nil

@@ -84,7 +84,7 @@ func (rr *recordReader) nextRow() (row input.Row, err error) {
 
 // fillChunk reads records until c is full. It returns io.EOF at the end of the input, and input.ErrIdle at a pause.
 func (rr *recordReader) fillChunk(c *chunk) error {
-	for len(c.records) < maxChunkRows && c.bytes < maxChunkBytes {
+	for len(c.records) < c.maxRows && c.bytes < maxChunkBytes {
 		row, err := rr.nextRow()
 		if err != nil {
 			return err
