@@ -116,7 +116,7 @@ type DataLossRound struct {
 	CorruptedLogComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
 	AckedWrites            AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
 
-	// LocalOnly omits everything that makes a region ship without delay: X-Ack: peer, stock, handles and routers.
+	// LocalOnly omits what makes a region ship even profiles and prefs without delay: X-Ack: peer, stock, handles and routers.
 	LocalOnly bool                          `json:"local_only"`
 	byKind    map[WriteKind]AckedWriteStats // the parts of AckedWrites
 	sequences []*writeSequence

@@ -20,6 +20,7 @@ Removals of tags and fields can be lost like other writes, but are not counted, 
 
 The mixed load has all classes, with X-Ack: local and X-Ack: peer, and mostly passes through routers. It hides the cost of delayed shipping, because X-Ack: peer, stock,
 handles and waits for a version vector all make a region ship immediately. The first half of the rounds with destroyed disks therefore has a local-only load, without any of these.
+Its counters, sets and texts are never delayed, and take earlier entries with them. A load of only profiles and prefs can lose all writes of its last 10 ms.
 
 The links stay up. Bytes that the region has written to a socket still arrive, including those that toxiproxy is delaying, as packets on a real link would.
 A failure that also drops those bytes loses up to a link's one-way delay more. A region that is cut off first loses all writes since the cut.`

@@ -16,7 +16,7 @@ const ledgerPage = "# Consistency ledger\n\n" +
 	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost, with the age of the oldest. " +
 	"Removals of tags and fields can be lost too, but are not counted. " +
 	"Bytes already sent still arrive. A region that is cut off before its disks are destroyed loses all writes since the cut.\n\n" +
-	"Default writes on destroyed disks are measured under a local-only load, in which regions delay shipping. " +
+	"Default writes on destroyed disks are measured under a local-only load, in which regions delay the shipping of profiles and prefs, by up to 10 ms. " +
 	"The other RPO figures, and those of stocks and handles, are from a mixed load, in which regions ship immediately.\n\n" +
 	"Latencies are medians under light load, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
 	"[Performance](performance.md) has latencies under heavy load.\n\n" +
@@ -108,7 +108,7 @@ func (l ledger) lossesAndLatencies(class region.Class) []string {
 		defaultAck, local, remote = "peer", "none", l.latency(`handle of [^;]+`)
 	}
 	defaultLoad := localOnlyLoad
-	if class == region.Stock || class == region.Handle { // These always ship immediately.
+	if class == region.Stock || class == region.Handle { // The local-only load has neither.
 		defaultLoad = mixedLoad
 	}
 	return []string{

@@ -131,11 +131,16 @@ func (w *Writer) loadEntryDeps(ctx context.Context) {
 	}
 }
 
-// mayShipLater reports whether the shipper may delay e, to publish it together with later entries. Changes of stock are
-// never delayed: a sale in another region may wait for them, and the stream is the evidence that a restored database
-// lacks a sale (I18).
+// mayShipLater reports whether the shipper may delay e, to publish it together with later entries. Only profiles and
+// prefs are delayed, because destroyed disks lose what is not shipped. For stock, the stream is also the evidence that a
+// restored database lacks a sale (I18).
 func (w *Writer) mayShipLater(e *region.Entry) bool {
-	return e.NoClientWaiting && !changesStock(e) && !w.tracker.View().PeerAwaitsEntries()
+	for i := range e.Events {
+		if class := e.Events[i].Class(); class != region.Profile && class != region.Prefs {
+			return false
+		}
+	}
+	return e.NoClientWaiting && !w.tracker.View().PeerAwaitsEntries()
 }
 
 // sendToShipper passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox

@@ -27,18 +27,22 @@ func (r *rig) wantMayShipLater(t *testing.T, what string, want bool, writes ...r
 	t.Errorf("%s: the shipper has received no entry", what)
 }
 
-func TestMayShipLater_OnlyIfNobodyWaits(t *testing.T) {
+func delayable() region.Write { return region.Write{Op: region.PutProfile, Key: "p", Value: "1"} }
+
+func TestMayShipLater_OnlyLastWriterWinsAndIfNobodyWaits(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, nil)
 	r.waitVerified(t)
 	waitSuspicion(t, r, region.NoSuspicion)
 	for what, urgent := range map[string]region.Write{
-		"X-Ack":    {Op: region.IncrCounter, Key: "a", Amount: 1, AwaitsReplication: true},
-		"a handle": {Op: region.ClaimHandle, Key: "ada", Value: "u1"},
-		"stock":    {Op: region.AddStock, Key: "a", Amount: 1},
+		"X-Ack":     {Op: region.PutProfile, Key: "a", Value: "1", AwaitsReplication: true},
+		"a counter": incr("a"),
+		"a set":     {Op: region.AddTag, Key: "a", Member: "t"},
+		"a handle":  {Op: region.ClaimHandle, Key: "ada", Value: "u1"},
+		"stock":     {Op: region.AddStock, Key: "a", Amount: 1},
 	} {
-		r.wantMayShipLater(t, what, false, incr("a"), urgent, incr("b"))
-		r.wantMayShipLater(t, "an increment after "+what, true, incr("a"))
+		r.wantMayShipLater(t, what, false, delayable(), urgent, delayable())
+		r.wantMayShipLater(t, "a profile after "+what, true, delayable())
 	}
 }
 
@@ -53,7 +57,7 @@ func TestMayShipLater_NotWhileAPeerAwaitsEntries(t *testing.T) {
 			Origin: eu, SentAt: now, AwaitsEntries: awaits,
 			Echoes: map[string]region.ReportEcho{"us": {Instance: "us", FreshnessRound: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 		})
-		r.wantMayShipLater(t, "an increment", !awaits, incr("a"))
+		r.wantMayShipLater(t, "a profile", !awaits, delayable())
 	}
 }
 
