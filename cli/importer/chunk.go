@@ -24,12 +24,12 @@ type chunk struct {
 	bytes   int
 	task    errgroup.Group
 	took    time.Duration
-	missing int // the fewest records that an attempt has found to differ from the region's
+	missing int // the lowest total size of the changes that an attempt has found
 }
 
 // nextMaxRows returns the size of the chunk that follows c, which has ended. A busy region leaves an import only a tenth
 // of its writer's time, so chunks start small, and grow until they take half of the timeout.
 func (c *chunk) nextMaxRows(timeout time.Duration) int {
 	factor := min(8, float64(cmp.Or(timeout, defaultTimeout)/2)/float64(max(1, c.took)))
-	return min(max(minChunkRows, int(float64(c.maxRows)*factor)), maxChunkRows)
+	return min(max(minChunkRows, int(float64(len(c.records))*factor)), maxChunkRows)
 }

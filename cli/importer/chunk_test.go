@@ -14,7 +14,7 @@ func TestChunk_GrowsUntilItTakesHalfOfTheTimeout(t *testing.T) {
 		took time.Duration
 		want int
 	}{{16, 0, 128}, {128, time.Millisecond, 1000}, {100, 5 * time.Second, 100}, {1000, 20 * time.Second, 250}, {16, time.Minute, 16}} {
-		if got := (&chunk{maxRows: c.rows, took: c.took}).nextMaxRows(10 * time.Second); got != c.want {
+		if got := (&chunk{records: make([]*record, c.rows), took: c.took}).nextMaxRows(10 * time.Second); got != c.want {
 			t.Errorf("after %d rows in %v come %d rows, want %d", c.rows, c.took, got, c.want)
 		}
 	}

@@ -122,3 +122,11 @@ func textEdit(stored, wanted []rune, version string) client.Edit {
 	}
 	return client.Edit{At: at, Delete: len(stored) - at, Insert: string(wanted[at:]), Seen: version}
 }
+
+// size returns the number of records, tags and fields that differ.
+func (c change) size() int {
+	if c.content == "" && c.expiry == "" {
+		return 0
+	}
+	return 1 + len(c.tags) + len(c.patch)
+}

@@ -114,29 +114,30 @@ func (im *importer) retry(ctx context.Context, attempt func() error) error {
 
 func (im *importer) attempt(ctx context.Context, of *chunk, records []*record) error {
 	stored, err := im.read(ctx, records)
-	w, missing := writer{importer: im, err: err}, 0
-	for _, r := range records {
+	w := writer{importer: im, err: err}
+	changes, missing := make([]*change, len(records)), 0
+	for i, r := range records {
 		if r.err = nil; w.err != nil {
 			break
 		}
-		if err := stored.items[r.Ref].Err; err != nil && !errors.Is(err, client.ErrNotFound) {
-			w.setResult(r, err)
-			continue
-		}
-		if r.hasExpired() {
-			r.err = expiredResult(r, stored.items[r.Ref])
-			continue
-		}
-		c := im.compare(r, stored)
-		if c.content != "" {
-			missing++
-		}
-		if r.difference = cmp.Or(r.difference, c.content, c.expiry); !im.check {
-			w.write(ctx, r, c)
+		switch item := stored.items[r.Ref]; {
+		case item.Err != nil && !errors.Is(item.Err, client.ErrNotFound):
+			w.setResult(r, item.Err)
+		case r.hasExpired():
+			r.err = expiredResult(r, item)
+		default:
+			c := im.compare(r, stored)
+			r.difference = cmp.Or(r.difference, c.content, c.expiry)
+			changes[i], missing = &c, missing+c.size()
 		}
 	}
 	if w.err == nil {
 		im.noteMissing(of, missing)
+	}
+	for i, c := range changes {
+		if c != nil && w.err == nil && !im.check {
+			w.write(ctx, records[i], *c)
+		}
 	}
 	w.flush(ctx)
 	// The next read may miss an edit whose outcome is unknown, and a repeated edit would double its text. So the cause is
@@ -147,7 +148,7 @@ func (im *importer) attempt(ctx context.Context, of *chunk, records []*record) e
 	return w.err
 }
 
-// noteMissing counts an attempt that has timed out as a success if it has written some records of c.
+// noteMissing counts an attempt that has timed out as a success if it has written a part of c.
 func (im *importer) noteMissing(c *chunk, missing int) {
 	if missing < c.missing {
 		im.successes.Add(1)
