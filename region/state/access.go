@@ -95,6 +95,11 @@ func (r *Rows) Accesses() (all []Access) {
 	return all
 }
 
+// Affects reports whether a may change the record's entries in ix.
+func (a *Access) Affects(ix index.Stored) bool {
+	return !ix.Stale && ix.Class == a.Class && ix.Covers(a.Key) && (a.IndexChange == nil || a.IndexChange.ID == ix.ID)
+}
+
 // IndexEntries returns the entries of d that a is likely to delete or insert. Some may be zero. stored returns the current
 // value of one of the record's fields, or of the whole profile or counter for the name "".
 func (a *Access) IndexEntries(d index.Definition, stored func(name string) string) (entries []index.Entry) {

@@ -13,13 +13,14 @@ import (
 // AddIndexReads adds the indexed fields of each prefs record in the read set, because an entry depends on all of them.
 // The store calls it after AddRequestedMembersToReadSet.
 func (r *Rows) AddIndexReads(catalog index.Catalog) {
+	if r.IndexChange != nil { // CountSkipped needs the fields even if the index was dropped or became stale meanwhile.
+		r.addIndexedFields(r.IndexChange.Definition)
+		return
+	}
 	for _, ix := range catalog {
 		if !ix.Stale {
 			r.addIndexedFields(ix.Definition)
 		}
-	}
-	if r.IndexChange != nil { // CountSkipped needs the fields even if the index was dropped or became stale meanwhile.
-		r.addIndexedFields(r.IndexChange.Definition)
 	}
 }
 

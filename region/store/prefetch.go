@@ -67,10 +67,13 @@ func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool)
 	}
 	hash := maphash.Comparable(r.seed, struct {
 		region.Ref
-		whole, lifecycle, isForIndex bool
-		idempotencyKey               string
-		period                       time.Duration
-	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, a.IndexChange != nil, key, now / recentAccessPeriod})
+		whole, lifecycle bool
+		idempotencyKey   string
+		period           time.Duration
+	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, key, now / recentAccessPeriod})
+	if a.IndexChange != nil {
+		hash += maphash.Comparable(r.seed, a.IndexChange.ID)
+	}
 	for _, m := range a.Members {
 		hash += maphash.String(r.seed, m.Name)
 	}

@@ -123,7 +123,7 @@ func (b *prefetchBatch) memberNames(a *state.Access) (names []string) {
 		names = append(names, m.Name)
 	}
 	for _, ix := range b.indexes {
-		if ix.Class == region.Prefs && a.Class == region.Prefs && ix.Covers(a.Key) {
+		if a.Class == region.Prefs && a.Affects(ix) {
 			for _, field := range ix.Fields {
 				names = append(names, field.Name)
 			}
@@ -135,7 +135,7 @@ func (b *prefetchBatch) memberNames(a *state.Access) (names []string) {
 func queueIndexPrefetch(b *pgx.Batch, ix index.Stored, accesses []*state.Access, stored func(region.Ref, string) string) {
 	var sortKeys [][]byte
 	for _, a := range accesses {
-		if ix.Stale || !ix.Covers(a.Key) || a.IndexChange != nil && a.IndexChange.ID != ix.ID {
+		if !a.Affects(ix) {
 			continue
 		}
 		for _, e := range a.IndexEntries(ix.Definition, func(name string) string { return stored(a.Ref, name) }) {
