@@ -171,12 +171,13 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 	ctx, stop := context.WithCancel(ctx)
 	w.session, w.background, w.entryDepsByRegion, w.hadSession = session, &backgroundGroup{ctx: ctx}, nil, true
 	defer w.background.Wait()
-	w.queues.setOpen(true) // The reloaded state can make the region ready, and a ready region must admit writes.
 	defer w.stopAccepting()
 	defer stop() // The jobs must not take the refusals for failures.
-	if err := w.reloadFromDatabase(ctx); err != nil {
+	if err := w.loadFromDatabase(ctx); err != nil {
 		return err
 	}
+	w.queues.setOpen(true) // The loaded state can make the region ready, and a ready region must admit writes.
+	w.publishLoadedState()
 	session.EnableReads()    // Readers are admitted only after the tracker has this database's positions.
 	w.resolveInDoubtCommit() // A write is acknowledged only after readers can see it.
 	if err := w.enterRecoveryState(ctx, w.ownLogRecovery, actions); err != nil {
@@ -197,6 +198,14 @@ func (w *Writer) runSession(ctx context.Context, isReconnect bool) error {
 // reloadFromDatabase rebuilds the writer's log positions and queues of unapplied entries from the database, and passes the result
 // to the tracker.
 func (w *Writer) reloadFromDatabase(ctx context.Context) error {
+	err := w.loadFromDatabase(ctx)
+	if err == nil {
+		w.publishLoadedState()
+	}
+	return err
+}
+
+func (w *Writer) loadFromDatabase(ctx context.Context) error {
 	if err := checkPositions(w.session.Positions()); err != nil {
 		return err
 	}
@@ -218,10 +227,13 @@ func (w *Writer) reloadFromDatabase(ctx context.Context) error {
 	if err := w.refillUnappliedQueues(ctx); err != nil && !store.IsLockTimeout(err) { // After a lock timeout, the next merge tries again.
 		return err
 	}
+	return nil
+}
+
+func (w *Writer) publishLoadedState() {
 	w.publishState()
 	w.cfg.PublishApplied(w.applied, nil)
 	w.sendToShipper(region.EncodedEntry{})
-	return nil
 }
 
 // stopAccepting refuses all pending and future writes and deliveries. It is called when a session ends.
