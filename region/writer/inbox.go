@@ -38,7 +38,7 @@ func (w *Writer) refillUnappliedQueues(ctx context.Context) error {
 func (w *Writer) inboxPageBytes(log *unappliedQueue) int {
 	rows := maxQueuedRows / 2
 	if w.store.IsCold() {
-		rows = 2 * rowsPerPart
+		rows = rowsPerPart + w.rowsPerMergePart()
 	}
 	return min(rows*max(log.bytesPerRow, 16), w.cfg.MaxUnappliedBytesPerLog/2)
 }

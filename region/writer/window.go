@@ -16,7 +16,7 @@ const (
 	windowWrites = 3 * writesPerPart
 	// writesPerPart is how much of a long request is prefetched at once.
 	writesPerPart = 128
-	// rowsPerPart is the same for a delivery.
+	// rowsPerPart is the least such size for a delivery.
 	rowsPerPart = 256
 	// maxLongRequests lets one long request be prefetched while another is committed.
 	maxLongRequests = 2
@@ -87,13 +87,18 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 	return append(results, make([]region.Result, left)...), append(errs, slices.Repeat([]error{refusal}, left)...)
 }
 
-// firstPartOf returns how many of the delivered entries are prefetched and stored together. A peer delivers one
-// part at a time, so a part must be larger than what the local clients have in progress, or they would outrun it.
+// rowsPerMergePart returns how many rows of a peer's log are prefetched at once. A peer delivers one part at a time, so a
+// part must be larger than what the local clients have in progress, or merges would fall behind.
+func (w *Writer) rowsPerMergePart() int {
+	return max(rowsPerPart, 2*min(w.queues.admittedRequests(), windowWrites))
+}
+
+// firstPartOf returns how many of the delivered entries are prefetched and stored together.
 func (w *Writer) firstPartOf(entries []*region.Entry) (n int) {
 	if !w.store.IsCold() {
 		return len(entries)
 	}
-	limit := max(rowsPerPart, 2*min(w.queues.admittedRequests(), windowWrites))
+	limit := w.rowsPerMergePart()
 	for rows := 0; n < len(entries) && rows < limit; n++ {
 		rows += rowsOfEntries(entries[n])
 	}
