@@ -1,6 +1,7 @@
 package rowcache
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 
@@ -24,6 +25,21 @@ type ValueOps[R any] struct {
 	// CloneForWrite copies the parts of a value that a transaction modifies in place, so that a failed commit leaves
 	// the cached value intact. If it is nil, nothing is copied.
 	CloneForWrite func(R) R
+}
+
+// MapBytes estimates the memory of m, without what its keys and values point to. A Go map has a multiple of eight slots,
+// so one with a single entry is about as large as one with eight.
+func MapBytes[M ~map[K]V, K comparable, V any](m M) int {
+	if m == nil {
+		return 0
+	}
+	const headerBytes, slotsPerGroup = 48, 8
+	slots := slotsPerGroup
+	for len(m) > slotsPerGroup && len(m) > slots*7/8 {
+		slots *= 2
+	}
+	slotBytes := 1 + int(reflect.TypeFor[K]().Size()+reflect.TypeFor[V]().Size())
+	return headerBytes + slots*slotBytes*9/8 // The allocator rounds sizes up by at most an eighth.
 }
 
 // copyWith returns clone(value), or value itself if clone is nil.

@@ -18,7 +18,7 @@ func newCounterTable(s *Store) *classTable[string, crdt.Shares] {
 	const rows = "select key, origin, p + taken_p, n + taken_n, taken_p, taken_n, born, ended from counter"
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Shares] { return r.Counter }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Shares]{
-		Measure:       func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
+		Measure:       func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), rowcache.MapBytes(c) },
 		CloneForWrite: maps.Clone[crdt.Shares],
 	})
 	return &classTable[string, crdt.Shares]{

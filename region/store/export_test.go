@@ -80,3 +80,9 @@ func (w *Session) LifecycleEntriesRead(ctx context.Context, keys ...string) (n i
 	err = w.conn.SendBatch(ctx, b).Close()
 	return n - before, err
 }
+
+// ClearCache empties the cache, and returns the size that it had estimated.
+func (s *Store) ClearCache() (estimatedBytes int) {
+	defer s.cache.Clear()
+	return s.cache.Stats().Bytes
+}

@@ -39,9 +39,14 @@ func lifecycleCacheSize(l state.Lifecycle) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 256 + 320*(len(l.LastDeletion)+len(l.LastExpiryDeletion)) + 64*len(l.SoftDeletedUpTo)
+	bytes = 256 + rowcache.MapBytes(l.SoftDeletedUpTo) + rowcache.MapBytes(l.RevivableWrites)
+	for _, deletions := range []crdt.Lifecycle{l.LastDeletion, l.LastExpiryDeletion} {
+		for _, d := range deletions {
+			bytes += 64 + rowcache.MapBytes(d.Deps)
+		}
+	}
 	for field, r := range l.RevivableWrites {
-		bytes += 96 + len(field) + len(r.Value)
+		bytes += len(field) + len(r.Value)
 	}
 	return 1, bytes
 }

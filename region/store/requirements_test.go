@@ -26,19 +26,21 @@ func encoded(t *testing.T, encoding string) string {
 	return dsn
 }
 
-func commitWrite(t *testing.T, session *store.Session, w region.Write) error {
+func commitWrite(t *testing.T, session *store.Session, writes ...region.Write) error {
 	t.Helper()
 	rows := state.NewRows()
-	rows.AddWriteReads(&w)
+	for i := range writes {
+		rows.AddWriteReads(&writes[i])
+	}
 	if err := session.LoadReadSet(t.Context(), rows); err != nil {
 		return err
 	}
-	return session.Commit(t.Context(), plan(t, session, rows, []region.Write{w}))
+	return session.Commit(t.Context(), plan(t, session, rows, writes))
 }
 
-func mustCommit(t *testing.T, session *store.Session, w region.Write) {
+func mustCommit(t *testing.T, session *store.Session, writes ...region.Write) {
 	t.Helper()
-	if err := commitWrite(t, session, w); err != nil {
+	if err := commitWrite(t, session, writes...); err != nil {
 		t.Fatal(err)
 	}
 }

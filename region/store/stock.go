@@ -26,7 +26,7 @@ func newStockTable(s *Store) *classTable[string, crdt.Stock] {
 	)
 	cells := func(r *state.Rows) map[string]*state.RowChange[crdt.Stock] { return r.Stock }
 	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Stock]{
-		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
+		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), rowcache.MapBytes(s) },
 	})
 	return &classTable[string, crdt.Stock]{
 		tableLayout: tableLayout{
