@@ -19,6 +19,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/internal/parallel"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/report"
@@ -114,6 +115,8 @@ func (m *latencyMeasurer) measureClients(ctx context.Context, clients [][]WriteK
 	defer bar.End()
 	costs := make([][]Stats, len(clients))
 	parallel.ForEach(clients, func(i int, kinds []WriteKind) {
+		// Clients that wrote at the same moments would compete for the processors that their regions share.
+		poll.Sleep(ctx, writeInterval*time.Duration(i)/time.Duration(len(clients)))
 		costs[i] = m.measureClient(ctx, kinds, len(kinds)*kinds[0].sampleCount(writes), bar.Step)
 	})
 	return slices.Concat(costs...), ctx.Err()

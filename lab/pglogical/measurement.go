@@ -23,9 +23,7 @@ type measurement struct {
 	System string `json:"system"`
 	Round  int    `json:"round"`
 	load.Trial
-	P50           time.Duration `json:"p50_ns"`
-	P99           time.Duration `json:"p99_ns"`         // p99 latency of requests or transactions in the slowest region
-	DifferingKeys int           `json:"differing_keys"` // keys that differ between regions, counted after the last load of a turn
+	DifferingKeys int `json:"differing_keys"` // keys that differ between regions, counted after the last load of a turn
 
 	TotalTime time.Duration            `json:"total_ns"` // from the start of the clients until replication had finished
 	CPU       map[string]time.Duration `json:"cpu_ns"`   // by kind of process, until replication had finished
@@ -86,8 +84,9 @@ func (t *benchmark) measureRateAndLag(ctx context.Context, r turn, l load.Load) 
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	m := &measurement{System: r.system, Round: r.round, P50: responses.P50, P99: responses.P99, Trial: load.Trial{
+	m := &measurement{System: r.system, Round: r.round, Trial: load.Trial{
 		Load: l, Elapsed: responses.Elapsed, AchievedRate: responses.Rate(), Writes: responses.Writes, Failed: responses.Failed(),
+		P50: responses.P50, P99: responses.P99,
 		Links: []load.LinkStats{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
 	err = awaitReplication(ctx, r, regions)

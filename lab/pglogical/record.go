@@ -44,7 +44,7 @@ for every message, which a real network does not. Neither system waits for a lin
 
 const closedLoopDescription = `Both systems get the same number of clients in every region for %v, and each client waits for its response (closed loop).
 wrk sends half increments and half profile writes to Pangea's regions over HTTP. pgbench sends upserts to the mesh over Unix sockets.
-A batch is one request of profile writes to /batch, or one statement. Latencies are of whole requests in the slowest region.
+Pangea ships increments without delay, and earlier profile writes with them. A batch is one request of profile writes to /batch, or one statement. Latencies are of whole requests in the slowest region.
 
 Writes/s are those acknowledged in all regions. Replicated/s also counts the time until every region had them, and is a lower bound,
 because that time includes the final statistics of wrk or pgbench. Replication has kept up if it ended within %v of the load,

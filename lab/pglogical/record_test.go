@@ -11,7 +11,8 @@ import (
 )
 
 func measured(system string, round, clients int, rate float64, p99Millis int) *measurement {
-	return &measurement{System: system, Round: round, P99: time.Duration(p99Millis) * time.Millisecond, Trial: load.Trial{
+	return &measurement{System: system, Round: round, Trial: load.Trial{
+		P99:  time.Duration(p99Millis) * time.Millisecond,
 		Load: load.Load{RowsPerRequest: 1, Connections: clients}, AchievedRate: rate, Writes: 1,
 	}}
 }

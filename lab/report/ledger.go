@@ -16,8 +16,8 @@ const ledgerPage = "# Consistency ledger\n\n" +
 	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost, with the age of the oldest. " +
 	"Removals of tags and fields can be lost too, but are not counted. " +
 	"Bytes already sent still arrive. A region that is cut off before its disks are destroyed loses all writes since the cut.\n\n" +
-	"Default writes on destroyed disks are measured under a local-only load, in which regions delay the shipping of profiles and prefs, by up to 10 ms. " +
-	"The other RPO figures, and those of stocks and handles, are from a mixed load, in which regions ship immediately.\n\n" +
+	"Default writes on destroyed disks are measured under a local-only load, whose counters, sets and texts are shipped at once and take earlier writes with them. " +
+	"A load of only profiles and prefs can lose its last 10 ms. The other RPO figures, and those of stocks and handles, are from a mixed load.\n\n" +
 	"Latencies are medians under light load, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
 	"[Performance](performance.md) has latencies under heavy load.\n\n" +
 	"## Why these models\n\n" +

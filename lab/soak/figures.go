@@ -52,7 +52,10 @@ func latencyTable(t *load.Trial) report.Table {
 }
 
 func loadLatencyTable(f *findings) report.Table {
-	table := report.Table{Caption: "Latency of the load itself, in ms, over the whole run in the slowest region.", Header: []string{"", "p50", "p99"}}
+	table := report.Table{
+		Caption: "Latency of the load itself, in ms, over the whole run in the slowest region. Unlike the probe's, it omits the time that a request waits for a free connection.",
+		Header:  []string{"", "p50", "p99"},
+	}
 	table.Add("write", report.Milliseconds(f.P50), report.Milliseconds(f.P99))
 	if f.Users > 0 {
 		table.Add("read", report.Milliseconds(f.Reads.P50), report.Milliseconds(f.Reads.P99))
