@@ -15,7 +15,7 @@ import (
 
 const (
 	// maxWarmQueriesPerTable is how many read queries may run at once on one table while its data is in memory. On cold
-	// data, the size of the pool is the limit.
+	// data, queryCost may add more, up to the size of the pool.
 	maxWarmQueriesPerTable = 2
 	readTimeout            = 5 * time.Second
 )
@@ -67,7 +67,8 @@ func (r *readBatcher[K, R]) enqueue(key string) *readBatch[R] {
 		r.pendingBatch = &readBatch[R]{keys: map[string]bool{}, done: make(chan struct{})}
 	}
 	r.pendingBatch.keys[key] = true
-	if r.runningQueries < maxWarmQueriesPerTable || r.runningQueries < r.store.poolSize && r.store.cold.isCold() {
+	needsQuery := r.store.cold.isCold() && len(r.pendingBatch.keys) >= r.store.queryCost.keysPerWorker()
+	if r.runningQueries < maxWarmQueriesPerTable || r.runningQueries < r.store.poolSize && needsQuery {
 		r.runningQueries++
 		go r.run()
 	}
@@ -104,7 +105,7 @@ func (r *readBatcher[K, R]) query(ctx context.Context, keys []string) (found row
 		found, err = collectByKey(rows, r.scan)
 		return err
 	})
-	if err := r.store.readDurable(ctx, batch, r.store.cold.takeSample(false)); err != nil {
+	if err := r.store.readDurable(ctx, batch, sampleIf(r.store.cold.takeSample(false), len(keys))); err != nil {
 		return nil, fmt.Errorf("read rows: %w", WrapAsNothingWritten(err))
 	}
 	return found, nil

@@ -51,19 +51,37 @@ func (d *coldDetector) takeSample(isBulk bool) bool {
 	return int64(now) >= due && !d.cannotSample.Load() && next.CompareAndSwap(due, int64(now+coldSampleInterval))
 }
 
-// sampled returns the queries of b between two readings of the counter of the given tables.
-func (d *coldDetector) sampled(b *pgx.Batch, tables []string) *pgx.Batch {
+// readSample marks queries that are measured for the coldDetector and queryCost.
+type readSample struct{ keys int }
+
+// sampleIf returns a sample of queries for the given number of keys, or nil if isSample is false.
+func sampleIf(isSample bool, keys int) *readSample {
+	if !isSample {
+		return nil
+	}
+	return &readSample{keys}
+}
+
+// sampled returns the queries of b between two readings of the counter of pages. It must be sent at once.
+func (s *Store) sampled(b *pgx.Batch, sample *readSample) *pgx.Batch {
+	tables := append(s.recordTables(), "idempotency")
+	for _, ix := range s.Indexes() {
+		tables = append(tables, indexTable(ix.ID))
+	}
 	var before, after int64
 	var begun, ended time.Time
-	all := &pgx.Batch{}
+	all, sent := &pgx.Batch{}, time.Now()
 	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error { return row.Scan(&before, &begun) })
 	all.QueuedQueries = append(all.QueuedQueries, b.QueuedQueries...)
 	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error {
-		err := row.Scan(&after, &ended)
-		if pages := after - before; err == nil && pages > 0 && ended.Sub(begun) > sampleOverhead+time.Duration(pages)*minDiskReadTime {
-			d.countColdPages(pages)
+		if err := row.Scan(&after, &ended); err != nil {
+			return err
 		}
-		return err
+		s.queryCost.observe(sample.keys, time.Since(sent), ended.Sub(begun))
+		if pages := after - before; pages > 0 && ended.Sub(begun) > sampleOverhead+time.Duration(pages)*minDiskReadTime {
+			s.cold.countColdPages(pages)
+		}
+		return nil
 	})
 	return all
 }
@@ -90,27 +108,23 @@ func (w *Session) checkPageCounters(ctx context.Context) error {
 // IsCold reports whether reads have lately waited for the disk, so that Prefetch is in effect.
 func (s *Store) IsCold() bool { return s.cold.isCold() }
 
-// sendReads runs the queries of b on a connection of the pool, as a sample for the coldDetector if isSample is true.
-func (s *Store) sendReads(ctx context.Context, b *pgx.Batch, isSample bool) error {
-	if isSample {
-		tables := append(s.recordTables(), "idempotency")
-		for _, ix := range s.Indexes() {
-			tables = append(tables, indexTable(ix.ID))
-		}
-		b = s.cold.sampled(b, tables)
+// sendReads runs the queries of b on a connection of the pool, and measures them unless sample is nil.
+func (s *Store) sendReads(ctx context.Context, b *pgx.Batch, sample *readSample) error {
+	if sample != nil {
+		b = s.sampled(b, sample)
 	}
 	return s.pool.SendBatch(ctx, b).Close()
 }
 
 // readDurable runs the queries of b, and waits until the data that they saw is durable. They may run twice.
-func (s *Store) readDurable(ctx context.Context, b *pgx.Batch, isSample bool) error {
+func (s *Store) readDurable(ctx context.Context, b *pgx.Batch, sample *readSample) error {
 	return s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
 		attempt := &pgx.Batch{}
 		for _, q := range b.QueuedQueries { // pgx binds a query to the connection that has sent it.
 			attempt.Queue(q.SQL, q.Arguments...).Fn = q.Fn
 		}
 		attempt.Queue(selectLastCommit).QueryRow(func(row pgx.Row) error { return row.Scan(&session, &commits) })
-		err = s.sendReads(ctx, attempt, isSample)
+		err = s.sendReads(ctx, attempt, sample)
 		return session, commits, err
 	})
 }

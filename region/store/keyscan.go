@@ -59,6 +59,6 @@ func (t *classTable[K, R]) readKeys(ctx context.Context, after string) (keys []s
 		name := t.table[strings.LastIndexByte(t.table, ' ')+1:] // The subquery of lifecycles has the name of their table.
 		b.Queue("select sum(reltuples)::bigint from pg_class where oid = any($1::text[]::regclass[])", []string{t.store.baseTable(name), cmp.Or(t.packedTable, name)}).QueryRow(func(row pgx.Row) error { return row.Scan(&totalRows) })
 	}
-	err = t.store.readDurable(ctx, b, false)
+	err = t.store.readDurable(ctx, b, nil)
 	return keys, totalRows, err
 }

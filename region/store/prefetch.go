@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// maxAccessesPerQuery bounds the time for which a prefetch occupies a connection. Postgres reads one page at a time.
+	// maxAccessesPerQuery bounds the time for which a prefetch occupies a connection, unless queryCost asks for larger
+	// queries. Postgres reads one page at a time.
 	maxAccessesPerQuery = 16
 	// maxQueuedAccesses is the length of a prefetchQueue from which further accesses are dropped.
 	maxQueuedAccesses = 50_000
@@ -81,7 +82,7 @@ func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool)
 }
 
 // prefetchQueue spreads accesses over up to half of the pool, in the order of their arrival. The accesses of callers
-// that arrive while all workers are busy share queries.
+// that arrive while the workers are busy share queries. queryCost decides when another worker starts.
 type prefetchQueue struct {
 	store *Store
 
@@ -126,8 +127,10 @@ func (q *prefetchQueue) push(accesses []state.Access, call *prefetchCall) bool {
 	if len(q.waiting) >= maxQueuedAccesses {
 		return false
 	}
+	perWorker := q.store.queryCost.keysPerWorker()
 	for i := range accesses {
-		if q.waiting = append(q.waiting, queuedAccess{&accesses[i], call}); q.workers < q.store.poolSize/2 && (i == 0 || !call.isSample) {
+		q.waiting = append(q.waiting, queuedAccess{&accesses[i], call})
+		if q.workers == 0 || q.workers < q.store.poolSize/2 && len(q.waiting)%perWorker == 0 && (i == 0 || !call.isSample) {
 			q.workers++
 			go q.work()
 		}
@@ -139,7 +142,8 @@ func (q *prefetchQueue) push(accesses []state.Access, call *prefetchCall) bool {
 func (q *prefetchQueue) take() []queuedAccess {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	n := min((len(q.waiting)+q.workers-1)/q.workers, maxAccessesPerQuery)
+	share := min((len(q.waiting)+q.workers-1)/q.workers, maxAccessesPerQuery)
+	n := min(len(q.waiting), max(share, 2*q.store.queryCost.keysPerWorker()-1)) // Fewer have started no other worker.
 	some := q.waiting[:n:n]
 	if q.waiting = q.waiting[n:]; n == 0 {
 		q.workers, q.waiting = q.workers-1, nil

@@ -36,13 +36,14 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 	}
 	prefs := s.classes.prefs.queuePrefetch(b, byClass[region.Prefs])
 	stored := s.classes.queuePrefetches(b, byClass, prefs)
-	err := s.readDurable(ctx, &b.Batch, isSample)
+	sample := sampleIf(isSample, len(accesses))
+	err := s.readDurable(ctx, &b.Batch, sample)
 	whyUncached := cmp.Or(err, checkWorthCaching(accesses))
 	for _, end := range b.leases {
 		end(whyUncached)
 	}
 	if fields := prefs.remainingFields(b); err == nil && fields.Len() > 0 {
-		err = s.sendReads(ctx, fields, isSample)
+		err = s.sendReads(ctx, fields, sample)
 	}
 	entries := &pgx.Batch{}
 	for _, ix := range b.indexes {
@@ -51,7 +52,7 @@ func (s *Store) prefetch(ctx context.Context, accesses []*state.Access, isSample
 	if err != nil || entries.Len() == 0 {
 		return err
 	}
-	return s.sendReads(ctx, entries, isSample)
+	return s.sendReads(ctx, entries, sample)
 }
 
 // checkWorthCaching returns an error if only an index needs the rows. A build reads every record once, and would fill the cache.

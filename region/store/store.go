@@ -59,6 +59,7 @@ type Store struct {
 	metrics     metrics
 
 	cold                              coldDetector
+	queryCost                         queryCost
 	requests                          requestClock
 	recentAccesses                    recentAccesses
 	requestPrefetches, bulkPrefetches prefetchQueue
