@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -86,3 +87,12 @@ func (s *Store) ClearCache() (estimatedBytes int) {
 	defer s.cache.Clear()
 	return s.cache.Stats().Bytes
 }
+
+// AssumeColdData makes the store prefetch as if each query had the given overhead, and each key took a millisecond.
+func (s *Store) AssumeColdData(overhead time.Duration) {
+	s.cold.cannotSample.Store(true)
+	s.queryCost.observe(1, overhead+time.Millisecond, time.Millisecond)
+}
+
+// PoolQueries returns how often a connection was taken from the shared pool.
+func (s *Store) PoolQueries() int64 { return s.pool.Stat().AcquireCount() }
