@@ -26,20 +26,23 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	watching.Go(func() error { return m.Run(beside) })
 	watching.Go(func() error { return t.probeLatency(beside, w.Topology, m) })
 	end := progress.StartTimed(w.Out(), l.DescribeRate(), l.Duration)
-	responses, err := l.Send(ctx, w.Topology.Regions...)
+	sending := l.start(ctx, w.Topology.Regions)
+	<-sending.ended
 	t.Elapsed = time.Since(t.started)
 	end()
 	stop()
+	var drainErr error
+	t.DrainTime, drainErr = w.AwaitReplication(ctx)
+	if errors.Is(drainErr, context.DeadlineExceeded) && ctx.Err() == nil {
+		t.DrainTime, drainErr = -1, nil
+	}
+	responses, err := sending.wait()
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	t.DrainTime, err = w.AwaitReplication(ctx)
-	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		t.DrainTime, err = -1, nil
-	}
 	t.addResults(responses, m)
 	w.Logf("%s", t)
-	return t, err
+	return t, drainErr
 }
 
 // sampleInterval returns how often metrics are sampled. Short loads are sampled more often, to give the regression

@@ -127,6 +127,7 @@ end
 
 -- done prints the one line that the package reads. wrk runs a single thread.
 function done(summary, latency)
+  io.flush() -- This is wrk's first output. It tells the package that the load has ended; the quantiles can take seconds.
   local errors = summary.errors
   local writes, kinds = summary.requests - errors.status, {}
   for _, kind in ipairs({ "connect", "read", "write", "status", "timeout" }) do

@@ -11,6 +11,8 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -37,14 +39,38 @@ func InstallWrk(ctx context.Context, logProgress func(string)) error {
 
 // Send runs one wrk process for each given region concurrently, and returns their combined statistics.
 func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, error) {
-	file, err := writeWrkScript()
-	if err != nil {
-		return ResponseStats{}, err
-	}
-	defer os.Remove(file)
-	return RunPerRegion(ctx, "wrk", to, func(ctx context.Context, i int) (ResponseStats, error) {
-		return l.runWrk(ctx, l.wrkArguments(i, to, file))
+	return l.start(ctx, to).wait()
+}
+
+// runningLoad is a load that is being sent.
+type runningLoad struct {
+	// ended is closed when all requests are sent. The statistics follow up to some seconds later.
+	ended chan struct{}
+	wait  func() (ResponseStats, error)
+}
+
+// start is like Send, but returns at once.
+func (l Load) start(ctx context.Context, to []topology.Region) runningLoad {
+	ended := make(chan struct{})
+	end := sync.OnceFunc(func() { close(ended) })
+	var finished atomic.Int64
+	wait := sync.OnceValues(func() (ResponseStats, error) {
+		defer end()
+		file, err := writeWrkScript()
+		if err != nil {
+			return ResponseStats{}, err
+		}
+		defer os.Remove(file)
+		return RunPerRegion(ctx, "wrk", to, func(ctx context.Context, i int) (ResponseStats, error) {
+			return l.runWrk(ctx, l.wrkArguments(i, to, file), func() {
+				if finished.Add(1) == int64(len(to)) {
+					end()
+				}
+			})
+		})
 	})
+	go wait()
+	return runningLoad{ended, wait}
 }
 
 // RunPerRegion runs the named program against all regions concurrently, by calling run with the index of each, and
@@ -92,13 +118,29 @@ func (l Load) wrkArguments(i int, to []topology.Region, script string) []string 
 	}
 }
 
-func (l Load) runWrk(ctx context.Context, arguments []string) (ResponseStats, error) {
+// wrkOutput collects the output of wrk, which the script first flushes when the load has ended.
+type wrkOutput struct {
+	printed   []byte
+	onLoadEnd func()
+}
+
+func (o *wrkOutput) Write(text []byte) (int, error) {
+	if len(o.printed) == 0 {
+		o.onLoadEnd()
+	}
+	o.printed = append(o.printed, text...)
+	return len(text), nil
+}
+
+func (l Load) runWrk(ctx context.Context, arguments []string, onLoadEnd func()) (ResponseStats, error) {
 	cmd := exec.CommandContext(ctx, "wrk", arguments...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a separate process group, so that Ctrl-C stops wrk only through ctx
 	cmd.WaitDelay = 5 * time.Second
 	var complaint bytes.Buffer
-	cmd.Stderr = &complaint
-	printed, err := cmd.Output()
+	output := &wrkOutput{onLoadEnd: onLoadEnd}
+	cmd.Stdout, cmd.Stderr = output, &complaint
+	err := cmd.Run()
+	printed := output.printed
 	if err != nil {
 		return ResponseStats{}, fmt.Errorf("%w: %s", err, lastLine(complaint.String()+string(printed)))
 	}
