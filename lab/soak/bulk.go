@@ -2,13 +2,16 @@ package soak
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
@@ -24,6 +27,8 @@ const (
 	writesPerSession = 10
 	// sessionInterval is the time between two batches of expiring records.
 	sessionInterval = 100 * time.Millisecond
+	// sessionsPerBatch keeps those batches small enough to be scheduled like the log-ins that they stand for.
+	sessionsPerBatch = 40
 	// deletionTimeout is how long after its expiry a record may take to be deleted.
 	deletionTimeout = time.Minute
 	// interruptTimeout is how long an interrupted import may take to end.
@@ -111,23 +116,14 @@ func (b *bulkWork) countImported(ctx context.Context, w *experiment.World) error
 	return ctx.Err()
 }
 
-// expireSessions writes expiring profiles to the regions in turn for the given time, and waits for their deletion.
+// expireSessions writes expiring profiles for the given time, and waits for their deletion.
 func (b *bulkWork) expireSessions(ctx context.Context, w *experiment.World, rate float64, length time.Duration) error {
 	lifetime := max(time.Second, length/6)
 	before, err := countDeletedProfiles(w)
 	if err != nil {
 		return err
 	}
-	began, turn, regions := time.Now(), 0, w.Topology.RegionNames()
-	err = poll.Until(ctx, sessionInterval, func() (bool, error) {
-		turn++
-		elapsed := min(length, time.Since(began))
-		first, due := b.Sessions, 1+int(rate*elapsed.Seconds())
-		return elapsed == length, load.SendBatches(ctx, w.Regions[regions[turn%len(regions)]], due-first, keysPerRead, func(i int) string {
-			return fmt.Sprintf(`{"op":"profile.put","key":"session:%d:%d","value":true,"expires":"%.0fs"}`, b.FirstUser, first+i, lifetime.Seconds())
-		}, func(writes int) { b.Sessions += writes })
-	})
-	if err != nil {
+	if err := b.writeSessions(ctx, w, rate, length, lifetime); err != nil {
 		return err
 	}
 	deadline := time.Now().Add(lifetime + deletionTimeout)
@@ -136,6 +132,29 @@ func (b *bulkWork) expireSessions(ctx context.Context, w *experiment.World, rate
 		b.Deleted = max(b.Deleted, deleted-before)
 		return b.Deleted >= b.Sessions || time.Now().After(deadline), err
 	})
+}
+
+// writeSessions sends small batches to the regions in turn, on a fixed schedule. If each waited for the last, a slow one
+// would enlarge the next until it queued behind the import.
+func (b *bulkWork) writeSessions(ctx context.Context, w *experiment.World, rate float64, length, lifetime time.Duration) error {
+	began, turn, sent, regions := time.Now(), 0, 0, w.Topology.RegionNames()
+	var acknowledged atomic.Int64
+	sending, ctx := errgroup.WithContext(ctx)
+	err := poll.Until(ctx, sessionInterval, func() (bool, error) {
+		turn++
+		elapsed := min(length, time.Since(began))
+		first, due, to := sent, 1+int(rate*elapsed.Seconds()), w.Regions[regions[turn%len(regions)]]
+		sent = due
+		sending.Go(func() error {
+			return load.SendBatches(ctx, to, due-first, sessionsPerBatch, func(i int) string {
+				return fmt.Sprintf(`{"op":"profile.put","key":"session:%d:%d","value":true,"expires":"%.0fs"}`, b.FirstUser, first+i, lifetime.Seconds())
+			}, func(writes int) { acknowledged.Add(int64(writes)) })
+		})
+		return elapsed == length, nil
+	})
+	err = cmp.Or(sending.Wait(), err)
+	b.Sessions = int(acknowledged.Load())
+	return err
 }
 
 // countDeletedProfiles returns how many values of profiles were deleted since the regions started.
