@@ -136,6 +136,22 @@ func TestBatchesSlowDownToAFloorWhileAPeerLags(t *testing.T) {
 	}
 }
 
+// Merges may get only every third slice. With two peers under the same load, each must then have six times the rows of
+// a commit of requests, however slow the machine is.
+func TestRows_AMergeCoversThePeersWritesOfSeveralCommits(t *testing.T) {
+	start := time.Unix(1e9, 0)
+	for _, clients := range []int{1, 50, 250} {
+		var s Scheduler
+		s.Record(Transaction{Start: start, End: start.Add(50 * ms), Rows: clients, ExpectedRequests: clients})
+		for range 20 {
+			s.Record(Transaction{Kind: Merges, Start: start, End: start.Add(100 * ms), Rows: 100})
+		}
+		if rows := s.Rows(Merges, start.Add(100*ms)); rows < 6*clients {
+			t.Errorf("beside %d clients, a merge has %d rows", clients, rows)
+		}
+	}
+}
+
 func TestNext_AfterACommitOfRequests(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	for name, c := range map[string]struct {

@@ -31,19 +31,21 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
 }
 
-// Rows returns how many rows the next transaction of the bulk work k should have. A merge that is small enough
-// to join requests is not divided either.
+// Rows returns how many rows the next transaction of the bulk work k should have. A merge covers at least what peers
+// write between two commits of requests.
 func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
 	if k == Merges {
-		return max(rows, s.SmallMergeRows())
+		return max(rows, min(s.peerRowsPerCommit(), MaxRows))
 	}
 	return rows
 }
 
-// SmallMergeRows returns the size up to which a merge may join a commit of requests. It grows with those commits, so that
-// it covers what peers write under the same load.
-func (s *Scheduler) SmallMergeRows() int { return min(100+8*s.last[Requests].ExpectedRequests, 500) }
+// SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.
+func (s *Scheduler) SmallMergeRows() int { return min(s.peerRowsPerCommit(), 500) }
+
+// peerRowsPerCommit estimates generously what peers under the same load write between two commits of requests.
+func (s *Scheduler) peerRowsPerCommit() int { return 100 + 8*s.last[Requests].ExpectedRequests }
 
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {

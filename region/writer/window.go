@@ -16,8 +16,8 @@ const (
 	windowWrites = 3 * writesPerPart
 	// writesPerPart is how much of a long request is prefetched at once.
 	writesPerPart = 128
-	// rowsPerPart is the least such size for a delivery.
-	rowsPerPart = 256
+	// rowsPerPart and maxRowsPerPart bound that size for a delivery.
+	rowsPerPart, maxRowsPerPart = 256, 1024
 	// maxLongRequests lets one long request be prefetched while another is committed.
 	maxLongRequests = 2
 )
@@ -88,9 +88,10 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 }
 
 // rowsPerMergePart returns how many rows of a peer's log are prefetched at once. A peer delivers one part at a time, so a
-// part must be larger than what the local clients have in progress, or merges would fall behind.
+// part must be larger than what the local clients have in progress, or merges would fall behind. It also waits longer for
+// the writer than they do, because it takes turns with other bulk work.
 func (w *Writer) rowsPerMergePart() int {
-	return max(rowsPerPart, 2*min(w.queues.admittedRequests(), windowWrites))
+	return min(max(rowsPerPart, 4*w.queues.admittedRequests()), maxRowsPerPart)
 }
 
 // firstPartOf returns how many of the delivered entries are prefetched and stored together.
