@@ -137,17 +137,25 @@ func TestBatchesSlowDownToAFloorWhileAPeerLags(t *testing.T) {
 }
 
 // Merges may get only every third slice. With two peers under the same load, each must then have six times the rows of
-// a commit of requests, however slow the machine is.
-func TestRows_AMergeCoversThePeersWritesOfSeveralCommits(t *testing.T) {
+// a commit of requests.
+func TestRows_AMergeGrowsWithSlowCommitsOfRequests(t *testing.T) {
 	start := time.Unix(1e9, 0)
-	for _, clients := range []int{1, 50, 250} {
+	for name, c := range map[string]struct {
+		took                 time.Duration
+		clients, least, most int
+	}{
+		"few clients":          {50 * ms, 1, 6, 200},
+		"a busy machine":       {50 * ms, 250, 6 * 250, 2000},
+		"a queue after a wait": {2 * ms, 1000, 500, 500},
+		"a stalled commit":     {time.Minute, 1000, 500, 3200},
+	} {
 		var s Scheduler
-		s.Record(Transaction{Start: start, End: start.Add(50 * ms), Rows: clients, ExpectedRequests: clients})
-		for range 20 {
-			s.Record(Transaction{Kind: Merges, Start: start, End: start.Add(100 * ms), Rows: 100})
+		s.Record(Transaction{Start: start, End: start.Add(c.took), Rows: c.clients, ExpectedRequests: c.clients})
+		for range 50 {
+			s.Record(Transaction{Kind: Merges, Start: start, End: start.Add(8 * ms), Rows: 100})
 		}
-		if rows := s.Rows(Merges, start.Add(100*ms)); rows < 6*clients {
-			t.Errorf("beside %d clients, a merge has %d rows", clients, rows)
+		if rows := s.Rows(Merges, start.Add(c.took)); rows < c.least || rows > c.most {
+			t.Errorf("with %s, a merge has %d rows, want %d to %d", name, rows, c.least, c.most)
 		}
 	}
 }

@@ -8,6 +8,8 @@ const (
 	maxSlice     = 250 * time.Millisecond
 	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
 	idleTimePerSlice = 100
+	// maxMergePerCommit is how many times as long as a commit of requests a merge may take in order to keep up with it.
+	maxMergePerCommit = 3
 
 	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
 	growthPerPressure = 5000
@@ -31,12 +33,14 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
 }
 
-// Rows returns how many rows the next transaction of the bulk work k should have. A merge covers at least what peers
+// Rows returns how many rows the next transaction of the bulk work k should have. A merge also covers what peers
 // write between two commits of requests.
 func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
 	if k == Merges {
-		return max(rows, min(s.peerRowsPerCommit(), MaxRows))
+		// Without this limit, the requests that arrive during a long merge would make the next one longer still.
+		limit := s.rowCosts[k].Rows(min(maxMergePerCommit*s.last[Requests].took(), maxSlice))
+		return max(rows, s.SmallMergeRows(), min(s.peerRowsPerCommit(), limit))
 	}
 	return rows
 }
