@@ -23,7 +23,7 @@ import (
 func newPrefetchingWorld(t *testing.T) *regiontest.World {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, AdjustConfig: func(c *node.Config) {
 		hasty(c)
-		c.CacheBytes, c.MaxConnections = 3000, store.MinConnections
+		c.CacheBytes, c.MaxConnections = 8000, store.MinConnections
 	}})
 	for _, name := range w.RegionNames() {
 		w.Stop(t, name)

@@ -91,7 +91,9 @@ func (s *Store) ClearCache() (estimatedBytes int) {
 // AssumeColdData makes the store prefetch as if each query had the given overhead, and each key took a millisecond.
 func (s *Store) AssumeColdData(overhead time.Duration) {
 	s.cold.cannotSample.Store(true)
-	s.queryCost.observe(1, overhead+time.Millisecond, time.Millisecond)
+	for range 10 * queryCostSamples {
+		s.queryCost.observe(1, overhead+time.Millisecond, time.Millisecond)
+	}
 }
 
 // PoolQueries returns how often a connection was taken from the shared pool.

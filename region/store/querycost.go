@@ -27,8 +27,10 @@ type queryCost struct {
 func (c *queryCost) observe(keys int, total, inServer time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	inServer = min(max(inServer, time.Microsecond), total) // The server's clock may have been set meanwhile.
-	c.overhead += ((total - inServer).Seconds() - c.overhead) / queryCostSamples
+	inServer = max(min(inServer, total), time.Microsecond) // The server's clock may have been set meanwhile.
+	// One stall, as for a new connection, must not serialize the reads of a slow disk.
+	overhead := min((total - inServer).Seconds(), time.Millisecond.Seconds()+4*c.overhead)
+	c.overhead += (overhead - c.overhead) / queryCostSamples
 	c.server += (inServer.Seconds() - c.server) / queryCostSamples
 	c.keys += (float64(keys) - c.keys) / queryCostSamples
 	c.extraKeys.Store(int64(min(max(c.overhead/c.server*c.keys, 1), maxKeysPerWorker)) - 1)

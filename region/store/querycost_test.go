@@ -33,3 +33,14 @@ func TestQueryCost_AsksForLargerQueriesWhileOverheadDominates(t *testing.T) {
 		}
 	}
 }
+
+func TestQueryCost_IgnoresOneStall(t *testing.T) {
+	var c queryCost
+	for range 10 * queryCostSamples {
+		c.observe(1, 1700*time.Microsecond, 1500*time.Microsecond)
+	}
+	c.observe(1, time.Second, 1500*time.Microsecond)
+	if n := c.keysPerWorker(); n != 1 {
+		t.Errorf("after one stall, %d keys start a worker, want 1", n)
+	}
+}
