@@ -31,18 +31,28 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	t.Elapsed = time.Since(t.started)
 	end()
 	stop()
-	var drainErr error
-	t.DrainTime, drainErr = w.AwaitReplication(ctx)
-	if errors.Is(drainErr, context.DeadlineExceeded) && ctx.Err() == nil {
-		t.DrainTime, drainErr = -1, nil
-	}
-	responses, err := sending.wait()
-	if err := errors.Join(err, watching.Wait()); err != nil {
+	var responses ResponseStats
+	ending, draining := errgroup.WithContext(ctx)
+	ending.Go(func() (err error) {
+		responses, err = sending.wait()
+		return err
+	})
+	ending.Go(func() error { return t.measureDrain(draining, w) })
+	if err := errors.Join(ending.Wait(), watching.Wait()); err != nil {
 		return nil, err
 	}
 	t.addResults(responses, m)
 	w.Logf("%s", t)
-	return t, drainErr
+	return t, nil
+}
+
+// measureDrain waits until all regions have all writes. A timeout is a result, and not an error.
+func (t *Trial) measureDrain(ctx context.Context, w *experiment.World) (err error) {
+	t.DrainTime, err = w.AwaitReplication(ctx)
+	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		t.DrainTime, err = -1, nil
+	}
+	return err
 }
 
 // sampleInterval returns how often metrics are sampled. Short loads are sampled more often, to give the regression
