@@ -74,10 +74,8 @@ func TestAll_RenewsTheCommittedRecords(t *testing.T) {
 			t.Errorf("the help of %s lacks %q", x.Name, example)
 		}
 	}
-	for _, file := range left {
-		if !strings.HasPrefix(filepath.Base(file), "soak-") {
-			t.Errorf("`exp all` does not renew %s", file)
-		}
+	if len(left) > 0 {
+		t.Errorf("`exp all` does not renew %v", left)
 	}
 }
 

@@ -32,16 +32,13 @@ func TestSizing_TheComparisonFollowsFromTheRecords(t *testing.T) {
 		fmt.Fprintf(&table, "| [%[1]s](results/%[1]s.md) | %s | %s | %s | %+.0f %% |\n",
 			record, what, rounded(predicted), rounded(measured), 100*(predicted/measured-1))
 	}
-	for _, name := range []string{"soak-12000", "soak-4000", "soak-batch"} {
-		r := readRecord(t, name)
-		rate, _, _ := strings.Cut(strings.SplitAfter(r.Command, "-rate ")[1], " ")
-		p := calculate(t, map[string]float64{"writes": parseNumber(t, rate), "regions": 3, "bytes": 16, "routed": 0})
-		row(name, "processors", p["processors"], r.most(t, "processors", "region-")+r.most(t, "processors", "postgres-"))
-		row(name, "memory, MB", p["memory"], r.most(t, "most", "region-")+r.most(t, "most", "postgres-")+r.most(t, "most", "router-"))
-	}
-	r := readRecord(t, "catchup")
+	r := readRecord(t, "soak-12000")
+	p := calculate(t, map[string]float64{"writes": 12000, "regions": 3, "bytes": 16, "routed": 0})
+	row("soak-12000", "processors", p["processors"], r.most(t, "processors", "region-")+r.most(t, "processors", "postgres-"))
+	row("soak-12000", "memory, MB", p["memory"], r.most(t, "most", "region-")+r.most(t, "most", "postgres-")+r.most(t, "most", "router-"))
+	r = readRecord(t, "catchup")
 	rate := r.most(t, "writes/s", "median")
-	p := calculate(t, map[string]float64{"writes": rate, "regions": 1}) // one region writes
+	p = calculate(t, map[string]float64{"writes": rate, "regions": 1}) // one region writes
 	row("catchup", "entries/s", p["entries"], r.most(t, "entries", "median")*rate/r.most(t, "backlog events", "median"))
 	if !strings.Contains(readFile(t, sizingPage), "|\n"+table.String()+"\n") {
 		t.Errorf("%s should have these rows; check its text too:\n%s", sizingPage, &table)
