@@ -13,9 +13,7 @@ import (
 func TestUnreachable_RequestsDoNotWaitForALostRegion(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Hour})
-	for _, name := range w.RegionNames() {
-		waitLeads(t, w, name)
-	}
+	waitAgreed(t, w, w.Topology.Handles) // The first election needs all regions.
 	const incr, minVector = "/counter/a/incr", "X-Min-Version-Vector"
 	// The default waits take at least 1 s. A slow machine needs several attempts to respond sooner.
 	respondsAtOnce := func(at, path, body, want string, header ...string) {
