@@ -23,10 +23,10 @@ func TestStart_SignalsTheEndBeforeTheStatistics(t *testing.T) {
 	defer server.Close()
 	to := topology.Region{Name: "us", HTTP: server.Listener.Addr().String()}
 	l, began := Load{Operation: Put, RowsPerRequest: 1, Connections: 1, Rate: 100, Duration: 3 * time.Second}, time.Now()
-	sending := l.start(t.Context(), []topology.Region{to, to})
-	<-sending.ended
+	sending := l.Start(t.Context(), to, to)
+	<-sending.Ended
 	ended := time.Now()
-	if responses, err := sending.wait(); err != nil || responses.Writes == 0 {
+	if responses, err := sending.Wait(); err != nil || responses.Writes == 0 {
 		t.Errorf("got %+v and error %v", responses, err)
 	}
 	if ended.Sub(began) < l.Duration || time.Since(ended) < 20*time.Millisecond {

@@ -26,15 +26,15 @@ func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error)
 	watching.Go(func() error { return m.Run(beside) })
 	watching.Go(func() error { return t.probeLatency(beside, w.Topology, m) })
 	end := progress.StartTimed(w.Out(), l.DescribeRate(), l.Duration)
-	sending := l.start(ctx, w.Topology.Regions)
-	<-sending.ended
+	sending := l.Start(ctx, w.Topology.Regions...)
+	<-sending.Ended
 	t.Elapsed = time.Since(t.started)
 	end()
 	stop()
 	var responses ResponseStats
 	ending, draining := errgroup.WithContext(ctx)
 	ending.Go(func() (err error) {
-		responses, err = sending.wait()
+		responses, err = sending.Wait()
 		return err
 	})
 	ending.Go(func() error { return t.measureDrain(draining, w) })

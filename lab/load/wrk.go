@@ -11,12 +11,8 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/local/apt"
 	"github.com/pangea-db/pangea/region/topology"
@@ -39,58 +35,19 @@ func InstallWrk(ctx context.Context, logProgress func(string)) error {
 
 // Send runs one wrk process for each given region concurrently, and returns their combined statistics.
 func (l Load) Send(ctx context.Context, to ...topology.Region) (ResponseStats, error) {
-	return l.start(ctx, to).wait()
+	return l.Start(ctx, to...).Wait()
 }
 
-// runningLoad is a load that is being sent.
-type runningLoad struct {
-	// ended is closed when all requests are sent. The statistics follow up to some seconds later.
-	ended chan struct{}
-	wait  func() (ResponseStats, error)
-}
-
-// start is like Send, but returns at once.
-func (l Load) start(ctx context.Context, to []topology.Region) runningLoad {
-	ended := make(chan struct{})
-	end := sync.OnceFunc(func() { close(ended) })
-	var finished atomic.Int64
-	wait := sync.OnceValues(func() (ResponseStats, error) {
-		defer end()
+// Start is like Send, but returns at once.
+func (l Load) Start(ctx context.Context, to ...topology.Region) Running {
+	return StartPerRegion(ctx, "wrk", to, func(ctx context.Context, i int, onLoadEnd func()) (ResponseStats, error) {
 		file, err := writeWrkScript()
 		if err != nil {
 			return ResponseStats{}, err
 		}
 		defer os.Remove(file)
-		return RunPerRegion(ctx, "wrk", to, func(ctx context.Context, i int) (ResponseStats, error) {
-			return l.runWrk(ctx, l.wrkArguments(i, to, file), func() {
-				if finished.Add(1) == int64(len(to)) {
-					end()
-				}
-			})
-		})
+		return l.runWrk(ctx, l.wrkArguments(i, to, file), onLoadEnd)
 	})
-	go wait()
-	return runningLoad{ended, wait}
-}
-
-// RunPerRegion runs the named program against all regions concurrently, by calling run with the index of each, and
-// combines the statistics. The first error cancels the other calls.
-func RunPerRegion(ctx context.Context, program string, to []topology.Region, run func(context.Context, int) (ResponseStats, error)) (ResponseStats, error) {
-	responses := make([]ResponseStats, len(to))
-	sending, one := errgroup.WithContext(ctx)
-	for i, region := range to {
-		sending.Go(func() error {
-			var err error
-			if responses[i], err = run(one, i); err != nil {
-				return fmt.Errorf("%s on %s: %w", program, region.Name, err)
-			}
-			return nil
-		})
-	}
-	if err := sending.Wait(); err != nil {
-		return ResponseStats{}, errors.Join(ctx.Err(), err)
-	}
-	return SumResponseStats(responses), nil
 }
 
 func writeWrkScript() (string, error) {

@@ -24,7 +24,7 @@ const (
 // measureClosedLoop warms a system up, and measures single writes and then batches.
 func (t *benchmark) measureClosedLoop(ctx context.Context, r turn) error {
 	l := load.Load{Operation: load.Mixed, RowsPerRequest: 1, Connections: 16, Seed: t.Int("seed"), Duration: t.results.Duration}
-	if _, err := r.sendLoad(ctx, l.WithRate(0, 2*time.Second)); err != nil {
+	if _, err := r.startLoad(ctx, l.WithRate(0, 2*time.Second)).Wait(); err != nil {
 		return err
 	}
 	if err := awaitReplication(ctx, r, t.BaseTopology().RegionNames()); err != nil {

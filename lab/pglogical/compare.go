@@ -77,8 +77,8 @@ type systemUnderTest struct {
 
 // runningSystem is a running system under comparison.
 type runningSystem interface {
-	// sendLoad runs the given write load against every region, for the load's duration.
-	sendLoad(context.Context, load.Load) (load.ResponseStats, error)
+	// startLoad starts the given write load against every region.
+	startLoad(context.Context, load.Load) load.Running
 	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)

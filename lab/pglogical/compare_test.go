@@ -55,7 +55,7 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 	t.Helper()
 	for _, l := range []load.Load{{RowsPerRequest: 1}, {RowsPerRequest: 100}} {
 		l.Connections, l.Duration = 2, 2*time.Second
-		a, err := m.sendLoad(t.Context(), l)
+		a, err := m.startLoad(t.Context(), l).Wait()
 		if err != nil {
 			t.Error(err)
 			return

@@ -78,25 +78,27 @@ func (t *benchmark) measureRateAndLag(ctx context.Context, r turn, l load.Load) 
 		return err
 	})
 	began := time.Now()
-	responses, err := r.sendLoad(ctx, l)
+	sending := r.startLoad(ctx, l)
+	<-sending.Ended
 	ended := time.Now()
 	stop()
-	if err := errors.Join(err, watching.Wait()); err != nil {
+	drainErr := awaitReplication(ctx, r, regions)
+	drainTime, totalTime := time.Since(ended), time.Since(began)
+	if errors.Is(drainErr, context.DeadlineExceeded) && ctx.Err() == nil {
+		drainTime, drainErr = -1, nil // Unreplicated writes are counted later as differing keys.
+	}
+	responses, err := sending.Wait()
+	if err := errors.Join(err, watching.Wait(), drainErr); err != nil {
 		return nil, err
 	}
-	m := &measurement{System: r.system, Round: r.round, Trial: load.Trial{
+	m := &measurement{System: r.system, Round: r.round, TotalTime: totalTime, Trial: load.Trial{
 		Load: l, Elapsed: responses.Elapsed, AchievedRate: responses.Rate(), Writes: responses.Writes, Failed: responses.Failed(),
-		P50: responses.P50, P99: responses.P99,
+		P50: responses.P50, P99: responses.P99, DrainTime: drainTime,
 		Links: []load.LinkStats{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
-	err = awaitReplication(ctx, r, regions)
-	m.DrainTime, m.TotalTime = time.Since(ended), time.Since(began)
-	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		m.DrainTime, err = -1, nil // unreplicated writes are counted later as differing keys
-	}
 	t.Logf("%-9s %d clients × %d rows: %.0f writes/s, p99 %s ms, replicated after: %s", r.system, l.Connections, l.RowsPerRequest,
 		m.AchievedRate, report.Milliseconds(m.P99), m.FormatDrainTime())
-	return m, err
+	return m, nil
 }
 
 // sampleLag writes a timestamp in each region ten times a second and reads it in the other regions, until ctx is done.

@@ -37,8 +37,8 @@ type runningPangea struct {
 	client *http.Client
 }
 
-func (w runningPangea) sendLoad(ctx context.Context, l load.Load) (load.ResponseStats, error) {
-	return l.Send(ctx, w.Topology.Regions...)
+func (w runningPangea) startLoad(ctx context.Context, l load.Load) load.Running {
+	return l.Start(ctx, w.Topology.Regions...)
 }
 
 func (w runningPangea) processes() (meter.ProcessSet, []string) {

@@ -20,24 +20,24 @@ import (
 // maxRowsPerTransaction limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
 const maxRowsPerTransaction = 127
 
-// sendLoad runs one single-threaded pgbench per node, without a rate limit. Deadlocked transactions are retried, and
+// startLoad starts one single-threaded pgbench per node, without a rate limit. Deadlocked transactions are retried, and
 // permanent failures are counted.
-func (m *mesh) sendLoad(ctx context.Context, l load.Load) (sum load.ResponseStats, err error) {
-	dir, err := os.MkdirTemp("", "pangea-pgbench-")
-	if err != nil {
-		return sum, fmt.Errorf("make pgbench's directory: %w", err)
-	}
-	defer os.RemoveAll(dir)
-	if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l.RowsPerRequest)), 0o644); err != nil {
-		return sum, fmt.Errorf("write pgbench's script: %w", err)
-	}
+func (m *mesh) startLoad(ctx context.Context, l load.Load) load.Running {
 	regions := m.stack.Topology().Regions
-	return load.RunPerRegion(ctx, "pgbench", regions, func(ctx context.Context, i int) (load.ResponseStats, error) {
-		return m.runPgbench(ctx, regions[i].Name, l, l.Seed*len(regions)+i, dir)
+	return load.StartPerRegion(ctx, "pgbench", regions, func(ctx context.Context, i int, onLoadEnd func()) (load.ResponseStats, error) {
+		dir, err := os.MkdirTemp("", "pangea-pgbench-")
+		if err != nil {
+			return load.ResponseStats{}, fmt.Errorf("make pgbench's directory: %w", err)
+		}
+		defer os.RemoveAll(dir)
+		if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l.RowsPerRequest)), 0o644); err != nil {
+			return load.ResponseStats{}, fmt.Errorf("write pgbench's script: %w", err)
+		}
+		return m.runPgbench(ctx, regions[i].Name, l, l.Seed*len(regions)+i, dir, onLoadEnd)
 	})
 }
 
-func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed int, dir string) (a load.ResponseStats, err error) {
+func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed int, dir string, onLoadEnd func()) (a load.ResponseStats, err error) {
 	dsn, err := m.stack.DSN(node)
 	if err != nil {
 		return a, err
@@ -55,6 +55,7 @@ func (m *mesh) runPgbench(ctx context.Context, node string, l load.Load, seed in
 	if err != nil {
 		return a, fmt.Errorf("%w: %s", err, printed)
 	}
+	onLoadEnd()
 	done, errDone := parseCount(printed, "number of transactions actually processed")
 	failed, errFailed := parseCount(printed, "number of failed transactions")
 	a = load.ResponseStats{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.RowsPerRequest), Errors: map[string]uint64{"transactions": failed}}

@@ -46,8 +46,8 @@ const closedLoopDescription = `Both systems get the same number of clients in ev
 wrk sends half increments and half profile writes to Pangea's regions over HTTP. pgbench sends upserts to the mesh over Unix sockets.
 Pangea ships increments without delay, and earlier profile writes with them. A batch is one request of profile writes to /batch, or one statement. Latencies are of whole requests in the slowest region.
 
-Writes/s are those acknowledged in all regions. Replicated/s also counts the time until every region had them, and is a lower bound,
-because that time includes the final statistics of wrk or pgbench. Replication has kept up if it ended within %v of the load,
+Writes/s are those acknowledged in all regions. Replicated/s also counts the time until every region had them.
+Replication has kept up if it ended within %v of the load,
 and the slope of the lag in the last two thirds of the load is not above 0 within its 95 %% interval. Otherwise the rate may not be sustainable.
 Batches run alone, without the probe of lag, because Pangea slows them down while single writes arrive.`
 
