@@ -18,6 +18,8 @@ const (
 	writesPerPart = 128
 	// rowsPerPart and maxRowsPerPart bound that size for a delivery.
 	rowsPerPart, maxRowsPerPart = 256, 1024
+	// rowsPerRequest is the size of that part for each local request in progress.
+	rowsPerRequest = 32
 	// maxLongRequests lets one long request be prefetched while another is committed.
 	maxLongRequests = 2
 )
@@ -88,10 +90,10 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 }
 
 // rowsPerMergePart returns how many rows of a peer's log are prefetched at once. A peer delivers one part at a time, so a
-// part must be larger than what the local clients have in progress, or merges would fall behind. It also waits longer for
-// the writer than they do, because it takes turns with other bulk work.
+// part must cover what the peer writes meanwhile, or merges would fall behind. That is many times what the local clients
+// have in progress: a part has more to prefetch, takes turns with other bulk work, and includes the peer's bulk work.
 func (w *Writer) rowsPerMergePart() int {
-	return min(max(rowsPerPart, 4*w.queues.admittedRequests()), maxRowsPerPart)
+	return min(max(rowsPerPart, rowsPerRequest*w.queues.admittedRequests()), maxRowsPerPart)
 }
 
 // firstPartOf returns how many of the delivered entries are prefetched and stored together.
