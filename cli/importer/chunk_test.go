@@ -1,7 +1,10 @@
 package importer
 
 import (
+	"context"
+	"errors"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/pangea-db/pangea/node"
@@ -31,4 +34,21 @@ func TestImport_OutlastsItsTimeoutWhileRowsAreWritten(t *testing.T) {
 	if n := w.QueryInt(t, "us", "select count(*) from profile"); n != 2152 {
 		t.Errorf("the region has %d of 2152 records", n)
 	}
+}
+
+func TestRetry_EndsOnlyIfNoChunkMakesProgress(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		im, began := &importer{timeout: 10 * time.Second}, time.Now()
+		const progressInterval, lastProgress = 12 * time.Second, 10 * time.Minute // A slow chunk times out, and reads again.
+		for at := progressInterval; at <= lastProgress; at += progressInterval {
+			time.AfterFunc(at, func() { im.successes.Add(1) })
+		}
+		err := im.retry(t.Context(), func() error {
+			time.Sleep(im.timeout)
+			return context.DeadlineExceeded
+		})
+		if took := time.Since(began); !errors.Is(err, context.DeadlineExceeded) || took < lastProgress || took > lastProgress+4*im.timeout {
+			t.Errorf("the retries ended after %v with %v, want a timeout soon after %v", took, err, lastProgress)
+		}
+	})
 }

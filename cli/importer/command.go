@@ -88,7 +88,7 @@ func importRows(ctx context.Context, c *cli.Command, records *recordReader, rp *
 		return err
 	}
 	defer db.Close()
-	im := &importer{records: records, report: rp, check: rp.check, merge: c.Bool("merge"), restock: c.Bool("restock"), retryFor: cfg.Timeout}
+	im := &importer{records: records, report: rp, check: rp.check, merge: c.Bool("merge"), restock: c.Bool("restock"), timeout: cfg.Timeout}
 	im.session, _ = db.Session("") // the empty vector is valid
 	if err = im.run(ctx); err == nil && !im.check {
 		err = im.waitForSecondRegion(ctx)

@@ -37,7 +37,7 @@ func flags() []cli.Flag {
 		&cli.StringFlag{Name: "delimiter", Usage: "`CHARACTER` between cells, or tab", DefaultText: "detected"},
 		&cli.StringFlag{Name: "encoding", Usage: "`NAME` of the file's encoding", DefaultText: "detected"},
 		&cli.StringFlag{Name: "decimal", Usage: "decimal `MARK`: a point or a comma", DefaultText: "detected"},
-		&cli.DurationFlag{Name: "timeout", Usage: "how long to wait for a request, and then to retry it without progress", Value: defaultTimeout},
+		&cli.DurationFlag{Name: "timeout", Usage: "how long to wait for a request; it is then retried for twice as long without progress", Value: defaultTimeout},
 	}
 }
 

@@ -25,7 +25,7 @@ type importer struct {
 	records               *recordReader
 	report                *report
 	check, merge, restock bool
-	retryFor              time.Duration // how long a chunk is retried while no chunk makes progress
+	timeout               time.Duration // of a request
 	tagsAreNew            atomic.Bool   // whether the latest chunk had only single tags that the region lacked
 	successes             atomic.Int64
 }
@@ -48,7 +48,7 @@ func (im *importer) run(ctx context.Context) (inputErr error) {
 		if err := im.report.add(running[0].records); err != nil {
 			return err
 		}
-		bytes, maxRows = bytes-running[0].bytes, running[0].nextMaxRows(im.retryFor)
+		bytes, maxRows = bytes-running[0].bytes, running[0].nextMaxRows(im.timeout)
 		read, total := im.records.mapping.reader.Progress()
 		im.report.progress.Update(im.report.rows, read, total)
 		if inputErr == input.ErrIdle && len(running) == 1 { // All rows so far are done, so wait for more.
@@ -98,11 +98,13 @@ func (im *importer) waitForSecondRegion(ctx context.Context) error {
 	return nil
 }
 
+// retry repeats attempt until no chunk has made progress for two timeouts. One would not suffice: the progress of a slow
+// chunk shows only after its request has timed out.
 func (im *importer) retry(ctx context.Context, attempt func() error) error {
-	err := attempt()
-	for end, seen := time.Now().Add(im.retryFor), im.successes.Load(); isTemporary(err) && time.Now().Before(end) && poll.Sleep(ctx, retryPause); {
+	err, retryFor := attempt(), 2*im.timeout
+	for end, seen := time.Now().Add(retryFor), im.successes.Load(); isTemporary(err) && time.Now().Before(end) && poll.Sleep(ctx, retryPause); {
 		if err = attempt(); im.successes.Load() > seen { // A region that slows batches down refuses some of them.
-			end, seen = time.Now().Add(im.retryFor), im.successes.Load()
+			end, seen = time.Now().Add(retryFor), im.successes.Load()
 		}
 	}
 	if err != nil {
