@@ -9,13 +9,14 @@ import (
 const (
 	// initialFilterCapacity is the number of keys for which the first Bloom filter of a keyFilter is sized.
 	initialFilterCapacity = 1 << 14
-	// falsePositiveRate is the target false-positive rate of each Bloom filter.
-	falsePositiveRate = 0.01
+	// falsePositiveRate is the false-positive rate of a full Bloom filter with a capacity of largeFilterCapacity or more.
+	// The rates of all filters add up, so smaller filters have a rate in proportion to their capacity, which costs little.
+	falsePositiveRate, largeFilterCapacity = 0.01, 1 << 20
 )
 
 // keyFilter is a superset of the keys that have rows in a table, so that lookups of other keys need no query. It is a
-// scalable Bloom filter (Almeida et al., 2007) with 10 bits per key, in which each filter has twice the capacity of the
-// previous one.
+// scalable Bloom filter (Almeida et al., 2007) with about 10 bits per key, in which each filter has twice the capacity
+// of the previous one.
 type keyFilter struct {
 	filters                []*bloom.BloomFilter
 	freeCapacity           int // the number of keys that still fit into the last filter
@@ -38,7 +39,8 @@ func (s *keyFilter) add(key string) {
 
 func (s *keyFilter) grow(capacity int) {
 	s.freeCapacity, s.lastCapacity = capacity, capacity
-	s.filters = append(s.filters, bloom.NewWithEstimates(uint(capacity), falsePositiveRate))
+	rate := falsePositiveRate * min(1, float64(capacity)/largeFilterCapacity)
+	s.filters = append(s.filters, bloom.NewWithEstimates(uint(capacity), rate))
 }
 
 // recordDeletion counts a deleted row. Keys cannot be removed from a Bloom filter, so the filter is rebuilt once most

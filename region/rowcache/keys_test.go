@@ -25,7 +25,7 @@ func TestKeySet(t *testing.T) {
 			mistakes++
 		}
 	}
-	if most := int(falsePositiveRate * n * float64(len(k.filters))); mistakes > most {
+	if most := n / 500; mistakes > most {
 		t.Errorf("%d of %d others are taken for keys that are there, want %d at most", mistakes, n, most)
 	}
 	if len(k.filters) != 4 {
