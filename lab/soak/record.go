@@ -3,6 +3,8 @@ package soak
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,7 +46,8 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 		assertBulkWork(r, f.Bulk)
 	}
 	if len(t.Errors)+len(f.Reads.Errors) > 0 {
-		r.Description += fmt.Sprintf("\n\nThe failures that wrk saw, by kind: of writes %v, of reads %v.", t.Errors, f.Reads.Errors)
+		r.Description += fmt.Sprintf("\n\nThe failures that wrk saw: of writes %s; of reads %s. The error responses of the regions, also to probes and bulk work: %s.",
+			formatCounts(t.Errors), formatCounts(f.Reads.Errors), formatCounts(f.Problems))
 	}
 	if f.Running {
 		r.Description += "\n\nThe world was already running and held its data before this run; the command did not start or fill it."
@@ -136,6 +139,15 @@ func assertMemoryBounded(r *report.Record, t *load.Trial, maxBytes float64) {
 
 func formatOffendersOrNone(offenders []string, of int) string {
 	return cmp.Or(strings.Join(offenders, ", "), fmt.Sprintf("none of %d", of))
+}
+
+// formatCounts formats counts by kind, as in "3 status, 1 timeout".
+func formatCounts[N int | uint64](counts map[string]N) string {
+	var parts []string
+	for _, kind := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprintf("%d %s", counts[kind], kind))
+	}
+	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
 func formatMegabytes(n float64) string { return fmt.Sprintf("%.0f MB", n/1e6) }

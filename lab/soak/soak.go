@@ -11,8 +11,10 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/meter"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), loads
@@ -64,6 +66,8 @@ type findings struct {
 	Running    bool          `json:"running"` // whether the world was already running
 	Indexes    []string      `json:"indexes,omitempty"`
 	Difference string        `json:"difference"` // how the regions' final states differ
+	// Problems counts the error responses of all regions since they started, by problem type.
+	Problems map[string]int `json:"problems,omitempty"`
 
 	// These fields are set only with the flag -users.
 	Users int                `json:"users,omitempty"`
@@ -114,6 +118,21 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	for _, d := range w.Topology.Indexes {
 		f.Indexes = append(f.Indexes, d.Name)
 	}
+	f.Problems = countProblems(w)
 	f.Course, f.Difference = f.Periods(), w.StateDifference(ctx)
 	return nil
+}
+
+// countProblems returns the error responses of the regions by problem type. It omits a region that does not respond.
+func countProblems(w *experiment.World) map[string]int {
+	problems := map[string]int{}
+	for _, c := range w.Regions {
+		metrics, _ := meter.ScrapeMetrics(c)
+		for _, m := range metrics["pangea_problems_total"].GetMetric() {
+			if n := int(m.GetCounter().GetValue()); n > 0 {
+				problems[scrape.Label(m, "problem")] += n
+			}
+		}
+	}
+	return problems
 }

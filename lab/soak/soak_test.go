@@ -1,6 +1,7 @@
 package soak
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -95,6 +96,17 @@ func TestBulkSpan_DoesNotAffectTheTrend(t *testing.T) {
 		trial.ExcludeFromTrends(bulkSpan(trial.Load.Duration))
 		if rising := trial.LinksWithRisingLag(); (len(rising) > 0) != (risePerMinute > 0) {
 			t.Errorf("with a rise of %v s per minute, got the rising links %v", risePerMinute, rising)
+		}
+	}
+}
+
+func TestRecord_NamesTheKindsOfFailures(t *testing.T) {
+	f := &findings{Trial: flawless(), Problems: map[string]int{"unavailable": 18, "absent": 2}}
+	f.Errors = map[string]uint64{"status": 16}
+	description := buildRecord(f, 300e6).Description
+	for _, want := range []string{"of writes 16 status; of reads none.", ": 2 absent, 18 unavailable."} {
+		if !strings.Contains(description, want) {
+			t.Errorf("%q is missing from %q", want, description)
 		}
 	}
 }
