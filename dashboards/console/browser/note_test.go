@@ -122,9 +122,10 @@ func (p *page) command(names ...string) {
 	}
 }
 
-// shows waits for a text in the editor of a region.
+// shows waits for a text in the editor of a region. It scrolls there, because only a visible editor polls.
 func (p *page) shows(region, text string) {
 	p.t.Helper()
+	evaluate[bool](p, fmt.Sprintf("document.querySelector('#note-%s').scrollIntoView({block: 'nearest'}); true", region))
 	p.until(fmt.Sprintf("%s shows %.40q", region, text), fmt.Sprintf("document.querySelector('#note-%s').value === %q", region, text), 30*time.Second)
 }
 
