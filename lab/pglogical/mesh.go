@@ -25,8 +25,8 @@ import (
 //
 // The mesh is a separate stack in which only Postgres and toxiproxy run. It uses Pangea's Postgres settings plus those
 // that pglogical requires. Every choice favours pglogical: subscribers commit asynchronously, which is the default, and
-// pgbench connects through the Unix socket. A failed subscription is not restarted, so its missing rows count as
-// differing keys.
+// pgbench connects through the Unix socket. An apply worker fails if a client inserts the same key at the same moment.
+// pglogical restarts it, normally after 5 s. Rows that are still missing in the end count as differing keys.
 type mesh struct {
 	bin   postgres.Binaries
 	stack *stack.Stack
