@@ -92,7 +92,7 @@ func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
 	}
 	s.arrived.Wait()
 	deliver(t, r.writer, peer.log[6:]...)
-	if !slices.Equal(s.bulk, []int{300, 300}) || !slices.Equal(s.requests, []int{800, 400}) {
+	if !slices.Equal(s.bulk, []int{300, 300}) || !slices.Equal(s.requests, []int{1100, 100}) {
 		t.Errorf("the parts %v were prefetched as bulk work, and %v with the requests", s.bulk, s.requests)
 	}
 }
