@@ -10,6 +10,9 @@ import (
 // readBounds calls Outbox.Bounds. It may advance s.nextSeq.
 func (s *Shipper) readBounds(ctx context.Context) (bounds OutboxBounds, err error) {
 	s.publishDuring(ctx, func() { bounds, err = s.log.Outbox.Bounds(ctx) })
+	if err == nil {
+		s.outboxHead = bounds.Head
+	}
 	return bounds, err
 }
 
@@ -42,8 +45,9 @@ func (s *Shipper) publishDuring(ctx context.Context, wait func()) {
 			if ctx.Err() != nil { // The entries may belong to the next epoch.
 				return
 			}
-			_, err := s.publish(ctx, batch.firstSeq, batch.entries)
-			s.missedCommits = s.missedCommits || batch.missed || err != nil
+			if _, err := s.publish(ctx, batch.firstSeq, batch.entries); batch.missed || err != nil {
+				s.missedCommits, s.streamVerified = true, false // Later commits stay in the channel.
+			}
 		}
 	}
 }

@@ -75,3 +75,41 @@ func TestShipper_PublishesFromMemoryUpToAMissedCommit(t *testing.T) {
 		})
 	}
 }
+
+// busyOutbox commits two entries at the start of each read, as a writer does while the database is slow.
+type busyOutbox struct {
+	*outbox
+	commits   chan<- region.EncodedEntry
+	dropFirst bool // whether the first of the two is dropped from the channel
+}
+
+func (o busyOutbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	for i, r := range o.commit(2) {
+		if i > 0 || !o.dropFirst {
+			select {
+			case o.commits <- r:
+			default:
+			}
+		}
+	}
+	poll.Sleep(ctx, time.Millisecond)
+	return o.outbox.ReadAfter(ctx, seq, maxBytes)
+}
+
+func TestShipper_RepairsTheStreamWhileEveryReadFindsNewEntries(t *testing.T) {
+	for name, dropFirst := range map[string]bool{"all commits arrive": false, "commits are missed": true} {
+		t.Run(name, func(t *testing.T) {
+			l, s := openLog(t, serve(t, t.TempDir()), us), create(t, 20*time.Millisecond)
+			s.run(t, shipper.Log{Origin: us, Outbox: busyOutbox{newOutbox(us), s.commits, dropFirst}, Stream: l})
+			isComplete := func() bool {
+				tail, err := l.Tail(t.Context())
+				return err == nil && !tail.Refilling && tail.FirstSeq == 1 && tail.LastEntry.Seq > 20
+			}
+			eventually(t, "peers can read the stream", isComplete)
+			if err := l.Recreate(t.Context(), 1_000_000); err != nil {
+				t.Fatal(err)
+			}
+			eventually(t, "the stream is rebuilt", isComplete)
+		})
+	}
+}

@@ -28,8 +28,9 @@ type Shipper struct {
 
 	log               Log
 	nextSeq           uint64        // next sequence to publish; 0 if unknown
-	streamVerified    bool          // the stream has matched the outbox, and only successful publishes have extended it since
+	streamVerified    bool          // the stream has matched the outbox, and no publish has failed and no commit was missed since
 	missedCommits     bool          // publishDuring has left commits unpublished, so the outbox must be read again
+	outboxHead        uint64        // last entry of the outbox when its bounds were last read
 	nextSeqHighWater  uint64        // highest value of nextSeq so far
 	rebuildReason     *streamDefect // reason for the rebuild in progress, or nil
 	failedPublishSeq  uint64        // first entry of the last publish that failed
@@ -107,6 +108,7 @@ func (s *Shipper) resetBackoff() {
 // It returns the sequence number of an entry that a peer failed to receive, or 0.
 func (s *Shipper) ship(ctx context.Context, suspectSeq uint64) (uint64, error) {
 	s.loop.Begin()
+	s.missedCommits = false
 	next, err := s.checkAndRepairStream(ctx, suspectSeq)
 	if err != nil {
 		return suspectSeq, err
@@ -120,16 +122,19 @@ func (s *Shipper) ship(ctx context.Context, suspectSeq uint64) (uint64, error) {
 		return 0, err
 	}
 	s.resetBackoff()
-	s.streamVerified = true
 	s.loop.End(nil)
+	if s.missedCommits {
+		return 0, nil
+	}
+	s.streamVerified = true
 	return s.publishCommits(ctx, s.nextSeq)
 }
 
-// publishOutboxBacklog publishes all entries of the outbox, starting at s.nextSeq.
+// publishOutboxBacklog publishes the entries of the outbox from s.nextSeq up to at least s.outboxHead. It does not wait
+// for a read that finds nothing, because under load each read may find new commits.
 func (s *Shipper) publishOutboxBacklog(ctx context.Context) error {
 	for {
 		s.loop.Begin()
-		s.missedCommits = false
 		next := s.nextSeq
 		records, err := s.readAfter(ctx, next-1, maxBatchBytes)
 		switch trimmed := errors.Is(err, region.ErrTrimmed); {
@@ -140,12 +145,12 @@ func (s *Shipper) publishOutboxBacklog(ctx context.Context) error {
 			_, err = s.skipTrimmedEntries(ctx, next)
 		case err != nil:
 			return fmt.Errorf("read the outbox after %d: %w", next-1, err)
-		case len(records) == 0 && !s.missedCommits:
+		case len(records) == 0:
 			return nil
 		default:
 			err = s.publishOutboxPage(ctx, records)
 		}
-		if err != nil {
+		if err != nil || s.nextSeq > s.outboxHead {
 			return err
 		}
 	}
