@@ -89,12 +89,14 @@ func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 		}
 		return ""
 	})
-	standby("away")
 	var head uint64
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		w.QueryInt(t, "us", "select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
+		standby("away")
+		endWaitForStandby(t, w)
 		head = w.Status(t, "us").Head.Seq
 		if last := w.QueryInt(t, "us", "select max(seq) from outbox"); last != int64(head)+1 { //nolint:gosec // few
+			standby("") // The commit had no entry. The writer appends none until it knows that this commit is durable.
+			wrote(t, w, "us", 10)
 			return fmt.Sprintf("the database shows entry %d, us knows of %d", last, head)
 		}
 		return ""
@@ -115,4 +117,16 @@ func TestDatabase_ACommitThatNoStandbyHasIsInvisible(t *testing.T) {
 	w.WaitReady(t, "us")
 	w.WaitConverged(t)
 	b.check(t, w)
+}
+
+// endWaitForStandby waits until a commit of us waits for the standby, and terminates its connection.
+func endWaitForStandby(t *testing.T, w *regiontest.World) {
+	t.Helper()
+	const terminate = "select count(pg_terminate_backend(pid, 10000)) from pg_stat_activity where wait_event = 'SyncRep'"
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if w.QueryInt(t, "us", terminate) == 0 {
+			return "no commit waits for the standby"
+		}
+		return ""
+	})
 }
