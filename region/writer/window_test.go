@@ -80,19 +80,24 @@ func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
 	r.writer = writer.New(writer.Config{Region: "us"}, s, r.tracker)
 	r.run(t, r.writer)
 	peer := newRemote("eu")
-	peer.backlog(1800, 100)
+	peer.backlog(3000, 100)
 	deliver(t, r.writer, peer.log[:6]...)
 
 	var clients sync.WaitGroup
 	defer clients.Wait()
 	defer close(s.release)
-	s.arrived.Add(200)
-	for range 200 {
-		clients.Go(func() { _, _ = r.writer.Do(t.Context(), incr("a")) })
+	admit := func(requests int) {
+		s.arrived.Add(requests)
+		for range requests {
+			clients.Go(func() { _, _ = r.writer.Do(t.Context(), incr("a")) })
+		}
+		s.arrived.Wait()
 	}
-	s.arrived.Wait()
-	deliver(t, r.writer, peer.log[6:]...)
-	if !slices.Equal(s.bulk, []int{300, 300}) || !slices.Equal(s.requests, []int{1100, 100}) {
+	admit(20)
+	deliver(t, r.writer, peer.log[6:18]...)
+	admit(180)
+	deliver(t, r.writer, peer.log[18:]...)
+	if !slices.Equal(s.bulk, []int{300, 300, 700, 500}) || !slices.Equal(s.requests, []int{1100, 100}) {
 		t.Errorf("the parts %v were prefetched as bulk work, and %v with the requests", s.bulk, s.requests)
 	}
 }
