@@ -160,6 +160,10 @@ func maxProbeAge(ctx context.Context, r runningSystem, region string, regions []
 // nowMicros returns the current Unix time in microseconds as a string, which both systems store unchanged.
 func nowMicros() string { return strconv.FormatInt(time.Now().UnixMicro(), 10) }
 
+// replicationTimeout exceeds the three minutes for which pglogical's manager may sleep before it notices a failed apply
+// worker. It can miss the wake-up if the worker fails while it starts another one.
+const replicationTimeout = 4 * time.Minute
+
 // awaitReplication writes a sentinel row in each region and waits until every region has all sentinels. Logs are
 // applied in order, so all earlier writes have arrived too (I6).
 func awaitReplication(ctx context.Context, r runningSystem, regions []string) error {
@@ -170,7 +174,7 @@ func awaitReplication(ctx context.Context, r runningSystem, regions []string) er
 			if err := r.put(ctx, origin, key, value); err != nil {
 				return err
 			}
-			return experiment.PollUntil(ctx, 2*time.Minute, 5*time.Millisecond, func() (bool, error) {
+			return experiment.PollUntil(ctx, replicationTimeout, 5*time.Millisecond, func() (bool, error) {
 				for _, region := range regions {
 					if got, err := r.get(ctx, region, key); err != nil || got != value {
 						return false, err
