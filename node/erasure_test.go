@@ -124,6 +124,21 @@ func TestErasure_LeavesNothing(t *testing.T) {
 	wantOthers(t, w)
 }
 
+// An erasure is not done while a log still has the erased data (I17).
+func TestErasure_WaitsWhileLogsHaveTheData(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
+	enrol(t, w, "us", "person/4/", mark)
+	path := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
+	waitErasure(t, w, "us", path, "stage", "aging")
+	regiontest.Consistently(t, 10*time.Second, func() string {
+		if a := w.OK(t, "us", "GET", path, ""); a.Field("status") == "done" || !strings.Contains(a.Field("detail"), "retention.log_age") {
+			return a.Body
+		}
+		return ""
+	})
+}
+
 // wantErased checks that a region shows nothing of person/4, and takes no writes of it.
 func wantErased(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()

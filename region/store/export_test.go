@@ -3,8 +3,10 @@ package store
 import (
 	"context"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -19,6 +21,16 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	next := w.head
 	next.CommitCount++
 	w.publishDurableLogHead(next)
+}
+
+// ReadAfterEvent begins a read, and calls event before its first query.
+func (s *Store) ReadAfterEvent(ctx context.Context, event func()) error {
+	once := sync.OnceFunc(event)
+	return s.readAndWaitDurable(ctx, func() (session uuid.UUID, commits int64, err error) {
+		once()
+		err = s.pool.QueryRow(ctx, selectLastCommit).Scan(&session, &commits)
+		return session, commits, err
+	})
 }
 
 // KnowsAllKeys reports whether the cache knows of which keys there are profiles, and sets.
