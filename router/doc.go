@@ -63,8 +63,8 @@
 //
 // One goroutine per client connection reads a request, writes it to the region, and reads the response. A client's
 // disconnect is noticed only when the response is ready, so it does not cancel a write. The wait for a response is
-// limited to Config.Timeout plus the client's Prefer: wait. A slow client may take any time to send its request and
-// read the response, as long as it makes progress.
+// limited to Config.Timeout plus the client's Prefer: wait, and grows with the size of a batch. A slow client may take
+// any time to send its request and read the response, as long as it makes progress.
 //
 //	router.go    dispatch by route         upstream.go  the connection pool of a region
 //	retry.go     the order of attempts     outgoing.go  writing a request to a region

@@ -56,7 +56,7 @@ func (f *proxyRequest) checkFormatSupported(u *upstream, c *conn) error {
 	if !askFirst && !isTooNewFor(known) {
 		return nil
 	}
-	if err := u.queryFormatVersion(c, f.deadline); err != nil {
+	if err := u.queryFormatVersion(c, f.attemptDeadline()); err != nil {
 		return err
 	}
 	if c.formatVersion < format.Newest && isTooNewFor(c.formatVersion) {

@@ -208,6 +208,17 @@ func TestProxy_TimeoutIsTheClientsWaitAndTheConfigs(t *testing.T) {
 	s.servedBy(s.do("POST", "/counter/a/incr", "", "Prefer", "respond-async, wait=5"), "us")
 }
 
+func TestProxy_TimeoutGrowsWithABatch(t *testing.T) {
+	s := newStage(t, func(c *Config) { c.Timeout = time.Second })
+	s.region["us"].set(func(a *actor) {
+		a.handler = func(http.ResponseWriter, *http.Request) { time.Sleep(1200 * time.Millisecond) }
+	})
+	line := `{"op":"profile.put","key":"a","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
+	s.problem(s.do("POST", "/batch", line), 504, "unknown-outcome")
+	s.servedBy(s.do("POST", "/batch", strings.Repeat(line, 128)), "us")
+	s.servedBy(s.do("POST", "/batch", string(gzipOf([]byte(line))), "Content-Encoding", "gzip"), "us")
+}
+
 func TestProxy_LargeResponses(t *testing.T) {
 	s := newStage(t)
 	large := bytes.Repeat([]byte("line\n"), 100_000)

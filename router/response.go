@@ -40,7 +40,7 @@ func (a *response) fetch(f *proxyRequest) (err error) {
 	} else {
 		a.rawRequest = append(appendRequestHeaders(a.rawRequest[:0], req, len(f.body), a.destination), f.body...)
 	}
-	if a.conn, err = a.upstream.sendRequest(a.rawRequest, f.deadline, f.readOnly || f.commitsAtMostOnce, f); err != nil {
+	if a.conn, err = a.upstream.sendRequest(a.rawRequest, f.attemptDeadline(), f.readOnly || f.commitsAtMostOnce, f); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()
