@@ -2,6 +2,7 @@ package shipper_test
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -111,5 +112,32 @@ func TestShipper_RepairsTheStreamWhileEveryReadFindsNewEntries(t *testing.T) {
 			}
 			eventually(t, "the stream is rebuilt", isComplete)
 		})
+	}
+}
+
+// growingOutbox commits entries at the start of its first reads. The shipper does not receive those commits.
+type growingOutbox struct {
+	*outbox
+	perRead []int
+}
+
+func (o *growingOutbox) ReadAfter(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
+	if len(o.perRead) > 0 {
+		o.commit(o.perRead[0])
+		o.perRead = o.perRead[1:]
+	}
+	return o.outbox.ReadAfter(ctx, seq, maxBytes)
+}
+
+func TestShipper_RefillsTheStreamWithWhatIsCommittedMeanwhile(t *testing.T) {
+	for _, c := range []struct {
+		before  int
+		perRead []int
+		want    uint64
+	}{{32, []int{20}, 52}, {100, slices.Repeat([]int{10}, 8), 180}} {
+		l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
+		o.commit(c.before)
+		start(t, &growingOutbox{o, c.perRead}, l, us)
+		awaitStream(t, l, o, 1, c.want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -65,6 +66,7 @@ func (s *Shipper) rebuildStream(ctx context.Context, firstSeq, headSeq uint64, f
 		return 0, err
 	}
 	s.publishFailures, s.nextSeq, s.lastRebuild = 0, firstSeq, time.Now()
+	s.outboxHead = math.MaxUint64 // The old stream may have had later entries, which were published from memory.
 	s.diskErasure.setOldestOnDisk(s.log.Origin, firstSeq)
 	s.logRebuild(firstSeq, headSeq)
 	s.metrics.outboxReads.Add(float64(len(records)))

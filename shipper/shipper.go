@@ -30,7 +30,7 @@ type Shipper struct {
 	nextSeq           uint64        // next sequence to publish; 0 if unknown
 	streamVerified    bool          // the stream has matched the outbox, and no publish has failed and no commit was missed since
 	missedCommits     bool          // publishDuring has left commits unpublished, so the outbox must be read again
-	outboxHead        uint64        // last entry of the outbox when its bounds were last read
+	outboxHead        uint64        // last entry of the outbox when its bounds were last read; math.MaxUint64 if that was before a rebuild
 	nextSeqHighWater  uint64        // highest value of nextSeq so far
 	rebuildReason     *streamDefect // reason for the rebuild in progress, or nil
 	failedPublishSeq  uint64        // first entry of the last publish that failed
@@ -130,8 +130,8 @@ func (s *Shipper) ship(ctx context.Context, suspectSeq uint64) (uint64, error) {
 	return s.publishCommits(ctx, s.nextSeq)
 }
 
-// publishOutboxBacklog publishes the entries of the outbox from s.nextSeq up to at least s.outboxHead. It does not wait
-// for a read that finds nothing, because under load each read may find new commits.
+// publishOutboxBacklog publishes the outbox from s.nextSeq on, until a page reaches the head that was read just before
+// it. It does not wait for a read that finds nothing, because under load each read may find new commits.
 func (s *Shipper) publishOutboxBacklog(ctx context.Context) error {
 	for {
 		s.loop.Begin()
@@ -151,6 +151,9 @@ func (s *Shipper) publishOutboxBacklog(ctx context.Context) error {
 			err = s.publishOutboxPage(ctx, records)
 		}
 		if err != nil || s.nextSeq > s.outboxHead {
+			return err
+		}
+		if _, err := s.readBounds(ctx); err != nil {
 			return err
 		}
 	}
