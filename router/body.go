@@ -70,10 +70,15 @@ func (f *proxyRequest) anyBodyLineMatches(matches func(text []byte) bool) bool {
 	return false
 }
 
+func (f *proxyRequest) isCompressed() bool {
+	encoding := string(f.req.Request.Header.ContentEncoding())
+	return encoding != "" && !strings.EqualFold(encoding, "identity")
+}
+
 // decompressedBody returns the body as a region parses it.
 func (f *proxyRequest) decompressedBody() (body []byte, err error) {
 	body = f.body
-	if encoding := string(f.req.Request.Header.ContentEncoding()); encoding != "" && !strings.EqualFold(encoding, "identity") {
+	if f.isCompressed() {
 		body, err = httpserver.Gunzip(f.req, nil, f.body, maxBatchBytes)
 	}
 	return bytes.TrimPrefix(body, []byte(contract.ByteOrderMark)), err

@@ -30,7 +30,7 @@ type Config struct {
 	CheckInterval      time.Duration // the time between health checks of a region; defaults to 250 ms
 	CheckTimeoutMargin time.Duration // a health check times out after the region's round-trip time plus this margin; defaults to 1 s
 	HoldDown           time.Duration // how long a region is avoided after it was stale, or its replication lag prevented a switch to it; defaults to 5 s
-	Timeout            time.Duration // the time limit until a response begins, including retries; "Prefer: wait" extends it; defaults to 10 s
+	Timeout            time.Duration // the time limit until a response begins, including retries; "Prefer: wait" and a large body extend it; defaults to 10 s
 	HeaderTimeout      time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
 	BodyTimeout        time.Duration // ends an upload that averages less than 1 KiB/s for this long; defaults to 30 s
 	WriteTimeout       time.Duration // ends a response that is read at less than 1 KiB/s for this long; defaults to 1 min

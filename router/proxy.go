@@ -26,7 +26,7 @@ type proxyRequest struct {
 	atomic              atomicity
 	missingFormat       format.Version // the format for whose lack a region was skipped
 	commitsAtMostOnce   bool           // the write commits at most once, even if it is sent to several regions
-	deadline            time.Time      // the time by which the response must begin
+	deadline            time.Time      // the time by which the response must begin, unless the body is large
 	responseIdleTimeout time.Duration  // the longest pause allowed while the region sends the body; a large batch pauses for each commit
 	clientRequestedWait time.Duration  // the duration from the client's Prefer: wait header
 	hasRequestedWait    bool           // the client has sent that header
@@ -97,7 +97,7 @@ const bytesPerTimeout = 4 << 20
 // attemptDeadline returns when the response to an attempt must have begun. It does not extend the time for retries.
 func (f *proxyRequest) attemptDeadline() time.Time {
 	size := len(f.body)
-	if f.route.Keys == contract.InBatchLines && len(f.req.Request.Header.ContentEncoding()) > 0 {
+	if f.route.Keys == contract.InBatchLines && f.isCompressed() {
 		size = maxBatchBytes // The router does not always decompress a batch.
 	}
 	return f.deadline.Add(f.cfg.Timeout / bytesPerTimeout * time.Duration(size))
