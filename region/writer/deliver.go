@@ -80,6 +80,16 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 }
 
 func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
+	select {
+	case err := <-w.queueDelivery(ctx, entries):
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// queueDelivery hands entries to the writer's goroutine, unless ctx ends first. The returned channel receives the result.
+func (w *Writer) queueDelivery(ctx context.Context, entries []*region.Entry) <-chan error {
 	d := &delivery{entries: entries, rows: rowsOfEntries(entries...), receivedAt: time.Now(), done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
 	if _, spilled := w.spilledLogs.Load(entries[0].Origin); !spilled {
 		w.prefetchEntries(ctx, entries)
@@ -87,15 +97,9 @@ func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
 	select {
 	case w.deliveries <- d:
 	case <-ctx.Done():
-		d.onEnd()
-		return ctx.Err()
+		d.finish(ctx.Err())
 	}
-	select {
-	case err := <-d.done:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	return d.done
 }
 
 // receiveDeliveries moves all deliveries that have arrived to w.pendingDeliveries.

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/writer"
@@ -49,19 +50,36 @@ func TestDoAll_ACommitHasEntriesThatFitIntoSlices(t *testing.T) {
 	}
 }
 
+// cancelAsDeadline is a context whose deadline passes when the test cancels it.
+type cancelAsDeadline struct{ context.Context }
+
+func (c cancelAsDeadline) Err() error {
+	if c.Context.Err() != nil {
+		return context.DeadlineExceeded
+	}
+	return nil
+}
+
+func (r *rig) waitForEntryAfter(ctx context.Context, seq uint64) {
+	for r.tracker.Local().Head.Seq <= seq && poll.Sleep(ctx, time.Millisecond) {
+	}
+}
+
 func TestDoAll_ALargeBatchYieldsAndKeepsItsOrder(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, slowSlices)
 	r.write(t)
-	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond) // The batch has begun by then, and goes on.
-	defer cancel()
+	ctx, expire := context.WithCancel(t.Context())
+	defer expire()
 	var single region.Result
 	var other sync.WaitGroup
 	other.Go(func() {
-		<-ctx.Done()
+		r.waitForEntryAfter(ctx, 1)
+		expire() // The batch has begun, and goes on.
 		single, _ = r.writer.Do(t.Context(), incr("b"))
 	})
-	results, errs := r.writer.DoAll(ctx, increments(2000))
+	results, errs := r.writer.DoAll(cancelAsDeadline{ctx}, increments(2000))
+	expire()
 	other.Wait()
 	for i := range results {
 		if errs[i] != nil || results[i].Value != fmt.Sprint(i+2) {
@@ -83,9 +101,7 @@ func TestDoAll_BatchesBehindALongOne(t *testing.T) {
 	r.write(t)
 	first := make(chan error)
 	go func() { first <- doWrites(t.Context(), r, increments(4500)) }()
-	for r.tracker.Local().Head.Seq == 1 {
-		<-r.writer.Commits()
-	}
+	r.waitForEntryAfter(t.Context(), 1)
 	fatal(t, doWrites(t.Context(), r, increments(100)))
 	_, errs := r.writer.DoAll(t.Context(), increments(1000))
 	fatal(t, <-first)

@@ -17,17 +17,14 @@ import (
 // delivery.
 func (r *rig) together(t *testing.T, eu *remote, writes ...region.Write) (results []region.Result, refused []error, delivered error) {
 	t.Helper()
-	deliver(t, r.writer, eu.entry(nil))
-	r.write(t) // the next one waits
-	next, done := eu.entry(nil), make(chan error, 1)
-	go func() { done <- r.writer.Deliver(t.Context(), []*region.Entry{next}) }()
+	r.write(t)
+	deliver(t, r.writer, eu.entry(nil)) // The next merge waits for a local write, or for MinMergeInterval.
+	done := r.writer.QueueDelivery(t.Context(), eu.entry(nil))
 	results, refused = r.writer.DoAll(t.Context(), writes)
 	return results, refused, <-done
 }
 
-func slowly(c *writer.Config) {
-	c.MinGroupCommitInterval, c.MinMergeInterval = 500*time.Millisecond, 2*time.Second
-}
+func slowly(c *writer.Config) { c.MinMergeInterval = 5 * time.Second }
 
 // What has arrived is stored in the transaction of the next local write, which depends on it.
 func TestTogether_OneTransaction(t *testing.T) {
@@ -89,18 +86,17 @@ func TestTogether_ALockedTable(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
 	r, eu := newRig(t, slowly), newRemote("eu")
+	r.write(t)
 	deliver(t, r.writer, eu.entry(nil))
 	tx, err := r.sql(t).Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = tx.Rollback(context.Background()) }()
-	r.write(t) // the next one waits
 	if _, err := tx.Exec(t.Context(), "lock table counter in access exclusive mode"); err != nil {
 		t.Fatal(err)
 	}
-	next, done, begun := eu.entry(nil), make(chan error, 1), time.Now()
-	go func() { done <- r.writer.Deliver(t.Context(), []*region.Entry{next}) }()
+	done, begun := r.writer.QueueDelivery(t.Context(), eu.entry(nil)), time.Now()
 	_, err = r.writer.Do(t.Context(), incr("a"))
 	if delivered := <-done; err == nil || delivered == nil || time.Since(begun) >= position.ReportTimeout {
 		t.Errorf("after %v: written: %v, delivered: %v", time.Since(begun), err, delivered)
