@@ -14,9 +14,6 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// drainTimeout is the time allowed for requests in progress at shutdown.
-const drainTimeout = 10 * time.Second
-
 // Config configures a Router. Only Region is required.
 type Config struct {
 	Region          string               // the name of the region in which the router and its clients are located
@@ -54,6 +51,18 @@ func (c Config) withDefaults() Config {
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	return c
 }
+
+// bytesPerTimeout is the size of a body for which a region gets another Config.Timeout. It commits up to a thousand lines
+// of a batch before it responds, and that work yields to other requests.
+const bytesPerTimeout = 4 << 20
+
+// timeoutForBody returns the time that a body of n bytes adds to Timeout.
+func (c Config) timeoutForBody(n int) time.Duration {
+	return c.Timeout / bytesPerTimeout * time.Duration(n)
+}
+
+// drainTimeout returns the time allowed for requests in progress at shutdown, which suffices for the largest batch.
+func (c Config) drainTimeout() time.Duration { return c.Timeout + c.timeoutForBody(maxBatchBytes) }
 
 func isHostAndPort(address string) bool {
 	host, port, _ := net.SplitHostPort(address) // Both are empty after an error.

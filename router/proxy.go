@@ -90,17 +90,13 @@ func (f *proxyRequest) dispatch() {
 	}
 }
 
-// bytesPerTimeout is the size of a body for which a region gets another Config.Timeout. It commits up to a thousand lines
-// of a batch before it responds, and that work yields to other requests.
-const bytesPerTimeout = 4 << 20
-
 // attemptDeadline returns when the response to an attempt must have begun. It does not extend the time for retries.
 func (f *proxyRequest) attemptDeadline() time.Time {
 	size := len(f.body)
 	if f.route.Keys == contract.InBatchLines && f.isCompressed() {
 		size = maxBatchBytes // The router does not always decompress a batch.
 	}
-	return f.deadline.Add(f.cfg.Timeout / bytesPerTimeout * time.Duration(size))
+	return f.deadline.Add(f.cfg.timeoutForBody(size))
 }
 
 // disconnectCheckThreshold is the request duration above which the router checks whether the client has disconnected.

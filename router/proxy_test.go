@@ -209,9 +209,10 @@ func TestProxy_TimeoutIsTheClientsWaitAndTheConfigs(t *testing.T) {
 }
 
 func TestProxy_TimeoutGrowsWithABatch(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.Timeout = time.Second })
+	t.Parallel()
+	s := newStage(t, func(c *Config) { c.Timeout = 2 * time.Second })
 	s.region["us"].set(func(a *actor) {
-		a.handler = func(http.ResponseWriter, *http.Request) { time.Sleep(1200 * time.Millisecond) }
+		a.handler = func(http.ResponseWriter, *http.Request) { time.Sleep(2500 * time.Millisecond) }
 	})
 	line := `{"op":"profile.put","key":"a","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
 	s.problem(s.do("POST", "/batch", line), 504, "unknown-outcome")
@@ -255,7 +256,9 @@ func TestProxy_Head(t *testing.T) {
 	}
 }
 
+// The region takes longer than the default Timeout, as it may for a batch.
 func TestRun_StopsAfterTheRequestsUnderWay(t *testing.T) {
+	t.Parallel()
 	s := newStage(t)
 	arrived, finish := make(chan struct{}), make(chan struct{})
 	s.region["us"].set(func(a *actor) {
@@ -266,10 +269,13 @@ func TestRun_StopsAfterTheRequestsUnderWay(t *testing.T) {
 		}
 	})
 	late := make(chan reply, 1)
-	go func() { late <- s.do("POST", "/counter/a/incr", "") }()
+	go func() { late <- s.do("POST", "/batch", string(gzipOf([]byte("{}"))), "Content-Encoding", "gzip") }()
 	<-arrived
 	s.stop()
 	s.until("the door is shut", func() bool { return s.do("GET", "/healthz", "").err != nil })
+	if !testing.Short() {
+		time.Sleep(11 * time.Second)
+	}
 	close(finish)
 	s.servedBy(<-late, "us")
 }

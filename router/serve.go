@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"sync"
+	"time"
 
 	"github.com/valyala/fasthttp"
 	"golang.org/x/sync/errgroup"
@@ -117,7 +118,7 @@ func (r *Router) runCheckers(ctx context.Context) {
 	parallel.ForEach(r.checkers, func(_ int, p *healthChecker) { p.run(ctx) })
 }
 
-// serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
+// serve serves clients until ctx ends, and then gives requests in progress cfg.drainTimeout to finish.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, onStopped func()) error {
 	server := httpserver.Server{
 		Handler: s.handle, WrapConn: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
@@ -126,11 +127,11 @@ func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, onStopp
 			refuse(req, refusalForReadError(err))
 		},
 		HeaderTimeout: cfg.HeaderTimeout, BodyTimeout: cfg.BodyTimeout, WriteTimeout: cfg.WriteTimeout,
-		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: drainTimeout, MemoryBudget: httpserver.DefaultMemoryBudget, Log: cfg.Log,
+		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: cfg.drainTimeout(), MemoryBudget: httpserver.DefaultMemoryBudget, Log: cfg.Log,
 	}
 	return server.Run(ctx, ln, func() {
 		if s.hasActiveRequests() {
-			cfg.Log.Warn("stopped with requests under way", "waited", drainTimeout)
+			cfg.Log.Warn("stopped with requests under way", "waited", cfg.drainTimeout().Round(time.Second))
 		}
 		onStopped()
 	})
