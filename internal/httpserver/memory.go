@@ -43,8 +43,10 @@ func (c *conn) reserveSmallBodyMemory(n int) error {
 // On a nil connection, nothing is charged.
 func (c *conn) growBuffer(b []byte, n int) ([]byte, error) {
 	had := cap(b)
-	b = slices.Grow(b, n)
-	if c == nil || cap(b) <= smallBodyLimit || cap(b) == had {
+	if b = slices.Grow(b, n); len(b)+n <= smallBodyLimit && had <= smallBodyLimit {
+		return b[:len(b):min(cap(b), smallBodyLimit)], nil // The allocator's rounding must not make the buffer large.
+	}
+	if c == nil || cap(b) == had {
 		return b, nil
 	}
 	if had <= smallBodyLimit {
@@ -54,9 +56,10 @@ func (c *conn) growBuffer(b []byte, n int) ([]byte, error) {
 }
 
 // ReserveResponseMemory charges a response of n bytes to the memory budget until the client has read it. It returns
-// ErrNoMemory if the budget is exhausted.
+// ErrNoMemory if the budget is exhausted. A response that repeats a small request body is covered by the charge for that
+// body, so that a single write that was made can always be acknowledged.
 func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
-	if c, ok := req.Conn().(*conn); ok && n > smallBodyLimit {
+	if c, ok := req.Conn().(*conn); ok && n > max(smallBodyLimit, int(c.smallBodyBytes)+MaxUnbudgetedBodyBytes) {
 		return c.reserveLargeBodyMemory(int64(n))
 	}
 	return nil

@@ -19,7 +19,7 @@ import (
 )
 
 // serve reads each body, and responds with 503 if there is no room for it. It calls read once the body is there. A request without
-// one gets 3 MiB.
+// one gets 3 MiB, and one of 64 KiB gets 65 KiB.
 func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (address string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -29,9 +29,9 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 	const limit = 10 * time.Second
 	s := httpserver.Server{
 		Handler: func(req *fasthttp.RequestCtx) {
-			_, err := httpserver.ReadBody(req, nil, 8<<20)
-			if req.Request.Header.ContentLength() == 0 {
-				response := make([]byte, 3<<20)
+			body, err := httpserver.ReadBody(req, nil, 8<<20)
+			if size, ok := map[int]int{0: 3 << 20, 64 << 10: 65 << 10}[len(body)]; ok && err == nil {
+				response := make([]byte, size)
 				if err = httpserver.ReserveResponseMemory(req, len(response)); err == nil {
 					req.Response.SetBodyRaw(response)
 				}
@@ -166,6 +166,22 @@ func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	first.wants(200)
 	first.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s", little, strings.Repeat("a", little)))
 	first.wants(200)
+}
+
+// The largest single write needs no memory of the large bodies, either for itself or for its response.
+func TestReadBody_TheLargestSmallBodyIsServedBesideLargeOnes(t *testing.T) {
+	const little = 64 << 10
+	reads, response := make(chan struct{}, 2), make(chan struct{})
+	address := serve(t, 3<<20, 10*time.Second, func() { reads <- struct{}{}; <-response })
+	defer close(response)
+	for _, size := range []int{0, little} { // The first response takes the whole budget.
+		s := send(t, address, size, size)
+		select {
+		case <-reads:
+		case <-time.After(10 * time.Second):
+			t.Fatalf("a body of %d bytes got %d", size, s.status())
+		}
+	}
 }
 
 // Who takes long leaves half of the room to others.
