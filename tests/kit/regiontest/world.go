@@ -61,7 +61,8 @@ type runningRegion struct {
 	topologyReloads chan *topology.Topology
 }
 
-// New starts a world, and waits until every region is ready. In the quick tier it skips the test, unless opts.Quick is set.
+// New starts a world, and waits until every region is ready and accepts claims of handles. In the quick tier it skips the
+// test, unless opts.Quick is set.
 func New(t testing.TB, opts Options) *World {
 	t.Helper()
 	if !opts.Quick {
@@ -91,8 +92,8 @@ func New(t testing.TB, opts Options) *World {
 		return w
 	}
 	w.StartAll(t)
-	if len(opts.Regions) == 1 { // A region can be ready a moment before it has verified its log, which handles need.
-		Eventually(t, Timeout, func() string { return w.Status(t, opts.Regions[0]).Handles.RejectionReason })
+	for _, name := range opts.Regions { // A region can be ready a moment before it has verified its log, which handles need.
+		Eventually(t, Timeout, func() string { return w.Status(t, name).Handles.RejectionReason })
 	}
 	return w
 }
