@@ -25,7 +25,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
 	need := 512
 	if length >= 0 {
-		need = min(length+1, smallBodyLimit)
+		need = min(length+1, smallBodyLimit+1) // The buffer of a large body is charged before the body arrives.
 	}
 	b, err := c.growBuffer(b, need)
 	for sent := 0; err == nil; {

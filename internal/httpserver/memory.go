@@ -56,8 +56,8 @@ func (c *conn) growBuffer(b []byte, n int) ([]byte, error) {
 }
 
 // ReserveResponseMemory charges a response of n bytes to the memory budget until the client has read it. It returns
-// ErrNoMemory if the budget is exhausted. A response that repeats a small request body is covered by the charge for that
-// body, so that a single write that was made can always be acknowledged.
+// ErrNoMemory if the budget is exhausted. A response that is about as long as its small request body, such as one that
+// repeats the written value, is covered by the charge for that body.
 func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
 	if c, ok := req.Conn().(*conn); ok && n > max(smallBodyLimit, int(c.smallBodyBytes)+MaxUnbudgetedBodyBytes) {
 		return c.reserveLargeBodyMemory(int64(n))

@@ -182,6 +182,7 @@ func TestReadBody_TheLargestSmallBodyIsServedBesideLargeOnes(t *testing.T) {
 			t.Fatalf("a body of %d bytes got %d", size, s.status())
 		}
 	}
+	send(t, address, little+1, 1).wants(503) // A larger one is refused before it has arrived.
 }
 
 // Who takes long leaves half of the room to others.
