@@ -20,9 +20,10 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 	first := newClusterWorld(t)
 	first.waitSeen(t)
 	journals := map[string]*logtest.Log{"us": {}, "eu": {}, "ap": {}}
-	second := regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", ShareNATSWith: first.w, AdjustConfig: func(c *node.Config) {
+	second := regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", ShareNATSWith: first.w, ManualStart: true, AdjustConfig: func(c *node.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(journals[c.Region], nil))
 	}})
+	second.StartAll(t) // Its us never accepts claims.
 	for name, journal := range journals {
 		regiontest.Eventually(t, regiontest.Timeout, func() string {
 			if len(journal.LinesWith("level=ERROR", "set nats.world")) != 1 {
