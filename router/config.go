@@ -61,7 +61,8 @@ func (c Config) timeoutForBody(n int) time.Duration {
 	return c.Timeout / bytesPerTimeout * time.Duration(n)
 }
 
-// drainTimeout returns the time allowed for requests in progress at shutdown, which suffices for the largest batch.
+// drainTimeout returns the time allowed for requests in progress at shutdown. It is the timeout of the largest batch,
+// without the time for its upload or for "Prefer: wait".
 func (c Config) drainTimeout() time.Duration { return c.Timeout + c.timeoutForBody(maxBatchBytes) }
 
 func isHostAndPort(address string) bool {
