@@ -79,8 +79,9 @@ func TestConsole_ShowsALongRun(t *testing.T) {
 		url, file = "http://"+s.Topology().Regions[0].Router+"/console", filepath.Join(t.ArtifactDir(), "long.png")
 	}
 	p := open(t, url)
-	p.look(1440, 900, "light")
+	p.look(1440, 1, "light") // Painting the page would more than double the browser's processor time.
 	p.until("the page has seen enough", fmt.Sprintf(`performance.now() > %d`, stay.Milliseconds()), *stay+time.Minute)
+	p.look(1440, 900, "light")
 	p.do(chromedp.SendKeys(chromedp.CSS("#span"), "1")) // 1 h
 	p.until("an hour is chosen", `document.querySelector('#span').value === '3600'`, 10*time.Second)
 	p.until("the charts show all of it", fmt.Sprintf(`document.querySelector('#charts .grid').dataset.seconds > %f`, 0.9*stay.Seconds()), 10*time.Second)
