@@ -31,7 +31,9 @@ type Scheduler struct {
 	notBefore    [NumKinds]time.Time
 	joinedSlices int // counts up to maxJoinedSlices
 	fixedCost    fixedCost
-	rowCosts     [NumKinds]RowCost
+	// commitsSinceMerge counts the commits of requests, up to the number of kinds of bulk work that take turns.
+	commitsSinceMerge int
+	rowCosts          [NumKinds]RowCost
 }
 
 // Queues describes the work that is waiting.
@@ -127,6 +129,11 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	s.last[t.Kind], s.lastKind, variableCost = t, t.Kind, t.took()
 	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
 		s.servedAt[Merges] = t.Start
+	}
+	if t.Kind == Merges || t.WithMerge {
+		s.commitsSinceMerge = 0
+	} else if t.Kind == Requests {
+		s.commitsSinceMerge = min(s.commitsSinceMerge+1, int(NumKinds)-1)
 	}
 	if t.Kind == Requests && s.joinedSlices == maxJoinedSlices {
 		s.joinedSlices = 0

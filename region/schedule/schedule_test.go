@@ -160,6 +160,39 @@ func TestRows_AMergeGrowsWithSlowCommitsOfRequests(t *testing.T) {
 	}
 }
 
+// On a busy machine, a slice of garbage takes 30 ms however few rows it has. Merges take turns with it and with batches.
+func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
+	var s Scheduler
+	now := time.Unix(1e9, 0)
+	run := func(k Kind, rows int, took time.Duration) {
+		s.Record(Transaction{Kind: k, Start: now, End: now.Add(took), Rows: rows, ExpectedRequests: rows, Committed: true})
+		now = now.Add(took)
+	}
+	s.RecordEmptyCommit(ms)
+	for range 4 {
+		run(Merges, 1000, 100*ms)
+		run(Requests, 200, 50*ms)
+		run(Garbage, 20, 30*ms)
+		run(Requests, 120, 40*ms)
+		run(Batches, 20, 30*ms)
+		run(Requests, 40, 25*ms)
+	}
+	if rows := s.Rows(Merges, now); rows < 2*(200+120+40) {
+		t.Errorf("a merge has %d rows, fewer than two peers write meanwhile", rows)
+	}
+	run(Merges, 1000, 100*ms)
+	run(Requests, 40, 25*ms)
+	if rows := s.Rows(Merges, now); rows > 100+8*40 {
+		t.Errorf("after one commit of 40 requests, a merge has %d rows", rows)
+	}
+	for requests, want := range map[int]int{120: 120, 4000: maxGarbageBesideRequests} {
+		run(Requests, requests, 20*ms)
+		if rows := s.Rows(Garbage, now); rows != want {
+			t.Errorf("after %d requests, a slice of garbage has %d rows, want %d", requests, rows, want)
+		}
+	}
+}
+
 func TestNext_AfterACommitOfRequests(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	for name, c := range map[string]struct {

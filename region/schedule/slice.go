@@ -10,6 +10,8 @@ const (
 	idleTimePerSlice = 100
 	// maxMergePerCommit is how many times as long as a commit of requests a merge may take in order to keep up with it.
 	maxMergePerCommit = 3
+	// maxGarbageBesideRequests is the most rows that a slice of garbage gets for the size of a commit of requests.
+	maxGarbageBesideRequests = 200
 
 	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
 	growthPerPressure = 5000
@@ -33,23 +35,34 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
 }
 
-// Rows returns how many rows the next transaction of the bulk work k should have. A merge also covers what peers
-// write between two commits of requests.
+// Rows returns how many rows the next transaction of the bulk work k should have. On a busy machine, even the smallest
+// transaction takes as long as a slice should, so the rows also grow with the commits of requests.
 func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
-	if k == Merges {
-		// Without this limit, the requests that arrive during a long merge would make the next one longer still.
-		limit := s.rowCosts[k].Rows(min(maxMergePerCommit*s.last[Requests].took(), maxSlice))
-		return max(rows, s.SmallMergeRows(), min(s.peerRowsPerCommit(), limit))
+	switch k {
+	case Merges:
+		return max(rows, s.SmallMergeRows(), s.rowsToKeepUpWithPeers())
+	case Garbage:
+		return max(rows, min(s.last[Requests].Rows, maxGarbageBesideRequests))
 	}
 	return rows
 }
 
-// SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.
-func (s *Scheduler) SmallMergeRows() int { return min(s.peerRowsPerCommit(), 500) }
+// rowsToKeepUpWithPeers returns the size of a merge that covers what peers have written since the previous one.
+func (s *Scheduler) rowsToKeepUpWithPeers() int {
+	commits := max(1, s.commitsSinceMerge)
+	// Without this limit, the requests that arrive during a long merge would make the next one longer still.
+	limit := s.rowCosts[Merges].Rows(min(time.Duration(commits)*maxMergePerCommit*s.last[Requests].took(), maxSlice))
+	return min(s.peerRows(commits), limit)
+}
 
-// peerRowsPerCommit estimates generously what peers under the same load write between two commits of requests.
-func (s *Scheduler) peerRowsPerCommit() int { return 100 + 8*s.last[Requests].ExpectedRequests }
+// SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.
+func (s *Scheduler) SmallMergeRows() int { return min(s.peerRows(1), 500) }
+
+// peerRows estimates generously what peers under the same load write during a number of commits of requests.
+func (s *Scheduler) peerRows(commits int) int {
+	return 100 + 8*commits*s.last[Requests].ExpectedRequests
+}
 
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {
