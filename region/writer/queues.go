@@ -14,6 +14,9 @@ const (
 	// A request is late if it reaches the writer after more than targetQueueTime and lateAfterCommits. Time alone is not
 	// enough, because one slow commit is not an overload.
 	targetQueueTime, lateAfterCommits = 150 * time.Millisecond, 4
+	// overloadAfter is how long requests must keep being late before fewer are admitted, so that a burst is not refused.
+	// A gap of this length without late requests ends the overload.
+	overloadAfter = time.Second
 	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
 	maxQueueTime = 3 * time.Second
@@ -36,6 +39,8 @@ type queues struct {
 	admitted    [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
 	limit       int                    // the current limit of admitted[schedule.Requests]
 	expected    int                    // the length of waiting[schedule.Requests] at which the writer is woken
+	firstLateAt time.Time              // when the latest series of late requests began
+	lastLateAt  time.Time
 	shortFirst  [schedule.NumKinds]bool
 	commits     [schedule.NumKinds]uint64
 	committedAt [schedule.NumKinds]time.Time
@@ -122,8 +127,8 @@ func (q *queues) pop(kind schedule.Kind) {
 	}
 }
 
-// adaptLimit lowers the limit of admitted requests if r is late, so that the wait falls to half of targetQueueTime.
-// Otherwise it raises the limit. It reports whether r must be refused.
+// adaptLimit lowers the limit of admitted requests while requests keep being late, so that the wait falls to half of
+// targetQueueTime. A timely request raises the limit. It reports whether r must be refused.
 func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -134,7 +139,12 @@ func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	if waited <= targetQueueTime || commits <= lateAfterCommits {
 		return false
 	}
-	q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
+	if now.Sub(q.lastLateAt) > overloadAfter {
+		q.firstLateAt = now
+	}
+	if q.lastLateAt = now; now.Sub(q.firstLateAt) >= overloadAfter {
+		q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
+	}
 	return waited > maxQueueTime && len(q.waiting[r.kind]) > 1
 }
 
