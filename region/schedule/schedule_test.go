@@ -191,6 +191,12 @@ func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
 			t.Errorf("after %d requests, a slice of garbage has %d rows, want %d", requests, rows, want)
 		}
 	}
+	for range 20 {
+		run(Garbage, 100, 200*ms)
+	}
+	if rows := s.Rows(Garbage, now); rows > 32 {
+		t.Errorf("a slice has %d rows of 2 ms each, beside commits of 20 ms", rows)
+	}
 }
 
 func TestNext_AfterACommitOfRequests(t *testing.T) {

@@ -8,9 +8,9 @@ const (
 	maxSlice     = 250 * time.Millisecond
 	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
 	idleTimePerSlice = 100
-	// maxMergePerCommit is how many times as long as a commit of requests a merge may take in order to keep up with it.
-	maxMergePerCommit = 3
-	// maxGarbageBesideRequests is the most rows that a slice of garbage gets for the size of a commit of requests.
+	// maxSlicePerCommit is how many times as long as a commit of requests a slice may take in order to keep up with it.
+	maxSlicePerCommit = 3
+	// maxGarbageBesideRequests is the most rows that a slice of garbage gets for the clients of a commit of requests.
 	maxGarbageBesideRequests = 200
 
 	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
@@ -40,20 +40,19 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
 	switch k {
-	case Merges:
-		return max(rows, s.SmallMergeRows(), s.rowsToKeepUpWithPeers())
+	case Merges: // It covers what peers have written since the previous merge.
+		commits := max(1, s.commitsSinceMerge)
+		return max(rows, s.SmallMergeRows(), min(s.peerRows(commits), s.maxRowsBeside(k, commits)))
 	case Garbage:
-		return max(rows, min(s.last[Requests].Rows, maxGarbageBesideRequests))
+		return max(rows, min(s.last[Requests].ExpectedRequests, maxGarbageBesideRequests, s.maxRowsBeside(k, 1)))
 	}
 	return rows
 }
 
-// rowsToKeepUpWithPeers returns the size of a merge that covers what peers have written since the previous one.
-func (s *Scheduler) rowsToKeepUpWithPeers() int {
-	commits := max(1, s.commitsSinceMerge)
-	// Without this limit, the requests that arrive during a long merge would make the next one longer still.
-	limit := s.rowCosts[Merges].Rows(min(time.Duration(commits)*maxMergePerCommit*s.last[Requests].took(), maxSlice))
-	return min(s.peerRows(commits), limit)
+// maxRowsBeside limits a slice by the time of a number of commits like the last commit of requests. Otherwise the
+// requests that arrive during a long slice would make the next one longer still.
+func (s *Scheduler) maxRowsBeside(k Kind, commits int) int {
+	return s.rowCosts[k].Rows(min(time.Duration(commits)*maxSlicePerCommit*s.last[Requests].took(), maxSlice))
 }
 
 // SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.
