@@ -76,6 +76,7 @@ type visitor struct {
 	conn           *conn
 	number, writes int
 	last           string // the key to read next, if any
+	lastRegion     string // the region that has sent the previous response
 	filler         []byte
 }
 
@@ -151,7 +152,9 @@ func (v *visitor) ask(kind, request string, parts ...[]byte) (body []byte, serve
 	case resp.StatusCode == http.StatusOK && kind != beyond,
 		resp.StatusCode == http.StatusRequestEntityTooLarge && kind == beyond,
 		resp.StatusCode == http.StatusServiceUnavailable && resp.Header.Get("Retry-After") != "":
-		a.status = resp.StatusCode
+		a.status, v.lastRegion = resp.StatusCode, resp.Header.Get("X-Served-By")
+	case resp.StatusCode == http.StatusNotFound && resp.Header.Get("X-Served-By") != v.lastRegion:
+		a.status = resp.StatusCode // The router has retried the write or the read elsewhere, and the client has no session.
 	default:
 		a.wrong = fmt.Sprintf("%d %.200s", resp.StatusCode, port.ReplaceAll(body, nil))
 	}
