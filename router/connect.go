@@ -40,10 +40,12 @@ func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, err
 
 // dialConn opens a connection and begins a round trip on it. The caller must have acquired the semaphore dialSlots.
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
+//
+// If connecting takes over half of the time until deadline, the request would probably time out. dialConn then returns
+// errOverloaded, and leaves the connection to other requests.
 func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error) {
-	defer func(begun time.Time) {
-		time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots })
-	}(time.Now())
+	begun := time.Now()
+	defer func() { time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots }) }()
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	dialed, err := u.dial(ctx, "tcp", u.addr)
@@ -53,8 +55,13 @@ func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error)
 	c, err := u.beginRoundTrip(newConn(dialed), deadline, safeToRetry)
 	if err != nil {
 		dialed.Close()
+		return nil, err
 	}
-	return c, err
+	if time.Since(begun) > time.Until(deadline) {
+		u.endRoundTrip(c, true)
+		return nil, errOverloaded
+	}
+	return c, nil
 }
 
 // beginRoundTrip prepares the connection c for one request and response. If c is nil, it takes an idle connection from

@@ -256,10 +256,11 @@ func TestProxy_Head(t *testing.T) {
 	}
 }
 
-// The region takes longer than the default Timeout, as it may for a batch.
+// The region takes longer than Timeout, as it may for a batch.
 func TestRun_StopsAfterTheRequestsUnderWay(t *testing.T) {
 	t.Parallel()
-	s := newStage(t)
+	const timeout = 2 * time.Second
+	s := newStage(t, func(c *Config) { c.Timeout = timeout })
 	arrived, finish := make(chan struct{}), make(chan struct{})
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) {
@@ -273,9 +274,7 @@ func TestRun_StopsAfterTheRequestsUnderWay(t *testing.T) {
 	<-arrived
 	s.stop()
 	s.until("the door is shut", func() bool { return s.do("GET", "/healthz", "").err != nil })
-	if !testing.Short() {
-		time.Sleep(11 * time.Second)
-	}
+	time.Sleep(timeout * 5 / 4)
 	close(finish)
 	s.servedBy(<-late, "us")
 }

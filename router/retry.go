@@ -77,10 +77,10 @@ func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
 }
 
 // minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which
-// turns a definite refusal into an unknown outcome.
+// turns a definite refusal into an unknown outcome. In an overloaded router, a late read would time out too.
 func (f *proxyRequest) minTimeForRetry(lastOutcome attemptOutcome) time.Duration {
 	switch {
-	case (lastOutcome == outcomeUnavailable || lastOutcome == outcomeNotSent && f.upstreamOverloaded) && !f.readOnly:
+	case lastOutcome == outcomeUnavailable && !f.readOnly, lastOutcome == outcomeNotSent && f.upstreamOverloaded:
 		return f.cfg.Timeout * 2 / 3
 	case lastOutcome == outcomeEscrowUnavailable: // the next region may also have to wait for stock units from its peers
 		return f.cfg.Timeout*2/3 + f.clientRequestedWait

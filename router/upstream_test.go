@@ -381,3 +381,28 @@ func TestUpstream_WaitsForAConnectionInsteadOfAHandshake(t *testing.T) {
 	}
 	u.endRoundTrip(first, false)
 }
+
+// A request that is sent or retried with little time left would end with an unknown outcome.
+func TestUpstream_ASlowHandshakeEndsInARefusal(t *testing.T) {
+	t.Parallel()
+	const timeout = 2 * time.Second
+	for method, body := range map[string]string{"GET": "", "PUT": "1"} {
+		s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
+		u := s.router.table.regions[0].upstream
+		dial := u.dial
+		u.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+			time.Sleep(timeout * 6 / 10)
+			return dial(ctx, network, address)
+		}
+		s.problem(s.do(method, "/profile/a", body), 503, "busy")
+		for name, r := range s.region {
+			if n := r.served.Load(); n != 0 {
+				t.Errorf("%s got %d requests with %s", name, n, method)
+			}
+		}
+		if n := s.idle("us"); n != 1 {
+			t.Errorf("%d idle connections, want the one that was opened", n)
+		}
+		s.servedBy(s.do(method, "/profile/a", body), "us")
+	}
+}
