@@ -240,3 +240,21 @@ func TestScheduler_ASmallMergeWaitsForExpectedRequestsAndStaysWhole(t *testing.T
 		t.Errorf("a slice has %d rows, although %d may join requests", rows, s.SmallMergeRows())
 	}
 }
+
+func TestRows_AMergeCoversTheCommitsSinceThePreviousOne(t *testing.T) {
+	start := time.Unix(1e9, 0)
+	commit := Transaction{Start: start, End: start.Add(50 * ms), Rows: 100, ExpectedRequests: 100}
+	var s Scheduler
+	for range 50 {
+		s.Record(Transaction{Kind: Merges, Start: start, End: start.Add(2 * ms), Rows: 100})
+	}
+	for i, want := range []int{900, 1700, 2500, 3300, 3300} {
+		if s.Record(commit); s.Rows(Merges, commit.End) != want {
+			t.Errorf("after %d commits, a merge has %d rows, want %d", i+1, s.Rows(Merges, commit.End), want)
+		}
+	}
+	commit.WithMerge = true
+	if s.Record(commit); s.Rows(Merges, commit.End) != 900 {
+		t.Errorf("after a commit that a merge has joined, a merge has %d rows, want 900", s.Rows(Merges, commit.End))
+	}
+}

@@ -10,7 +10,7 @@ const (
 	idleTimePerSlice = 100
 	// maxSlicePerCommit is how many times as long as a commit of requests a slice may take in order to keep up with it.
 	maxSlicePerCommit = 3
-	// maxGarbageBesideRequests is the most rows that a slice of garbage gets for the clients of a commit of requests.
+	// A slice of garbage has at least one row per client of the last commit of requests, up to maxGarbageBesideRequests.
 	maxGarbageBesideRequests = 200
 
 	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
