@@ -11,7 +11,7 @@ import (
 
 // Size limits of a batch. The last entry of a batch may exceed them.
 const (
-	maxBatchEvents = 1000
+	maxBatchEvents = 3000
 	maxBatchBytes  = 4 << 20
 )
 
@@ -21,7 +21,7 @@ type Config struct {
 	Address         func(region string) string          // returns the address of another region's HTTP interface
 	ReportedLogHead func(region string) region.Position // returns the last log position that a region has reported, or zero
 
-	MaxBatchEvents     int           // a batch of log entries is full once it has this many events. Defaults to 1,000
+	MaxBatchEvents     int           // a batch of log entries is full once it has this many events. Defaults to 3,000
 	RetryMin           time.Duration // initial backoff before reconnecting to the stream. Defaults to 100 ms
 	RetryMax           time.Duration // maximum backoff. Defaults to 5 s
 	BadEntryRetryDelay time.Duration // retry delay after a corrupt, forked or too new log entry. Defaults to 30 s

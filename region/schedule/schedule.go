@@ -10,6 +10,9 @@ const (
 	groupWindow = 2 * time.Millisecond
 	// maxJoinedSlices makes requests commit alone now and then, which measures the fixed cost of a commit again.
 	maxJoinedSlices = 10
+	// maxConsecutiveMerges is how many slices of large merges go ahead of other bulk work. Such work can wait, whereas
+	// the peers keep writing.
+	maxConsecutiveMerges = 3
 	// maxCPUPerRow is the most processor time that a row is assumed to take. Any further time is a wait for the disk.
 	maxCPUPerRow = 100 * time.Microsecond
 )
@@ -31,9 +34,9 @@ type Scheduler struct {
 	notBefore    [NumKinds]time.Time
 	joinedSlices int // counts up to maxJoinedSlices
 	fixedCost    fixedCost
-	// commitsSinceMerge counts the commits of requests, up to the number of kinds of bulk work that take turns.
-	commitsSinceMerge int
-	rowCosts          [NumKinds]RowCost
+	rowCosts     [NumKinds]RowCost
+	// consecutiveMerges counts the slices of merges since the last slice of another kind.
+	consecutiveMerges int
 }
 
 // Queues describes the work that is waiting.
@@ -86,8 +89,12 @@ func (s *Scheduler) RequestsJoinBatches(waiting int) bool {
 	return waiting > 0 && waiting <= MinRows && s.joinedSlices < maxJoinedSlices && s.fixedCost.estimate() > minSlice/2
 }
 
-// nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served.
+// nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is a large merge up to
+// maxConsecutiveMerges times, and otherwise the least recently served.
 func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
+	if q.Length[Merges] > 0 && !q.MergeIsSmall && s.consecutiveMerges < maxConsecutiveMerges && !s.earliestStart(Merges, q).After(now) {
+		return Merges, now, true
+	}
 	for k := Requests + 1; k < NumKinds; k++ {
 		if q.Length[k] == 0 {
 			continue
@@ -130,10 +137,10 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
 		s.servedAt[Merges] = t.Start
 	}
-	if t.Kind == Merges || t.WithMerge {
-		s.commitsSinceMerge = 0
-	} else if t.Kind == Requests {
-		s.commitsSinceMerge = min(s.commitsSinceMerge+1, int(NumKinds)-1)
+	if t.Kind == Merges {
+		s.consecutiveMerges++
+	} else if t.Kind != Requests {
+		s.consecutiveMerges = 0
 	}
 	if t.Kind == Requests && s.joinedSlices == maxJoinedSlices {
 		s.joinedSlices = 0

@@ -71,16 +71,18 @@ func TestARequestWaitsForOneSlice(t *testing.T) {
 	if m.longestWait > minSlice+2*m.fixed {
 		t.Errorf("a request waited for %s", m.longestWait)
 	}
-	for _, k := range allBulk() {
-		m.wantShare(t, k, 0.2, 0.25)
+	m.wantShare(t, Merges, 0.63, 0.7)
+	for _, k := range []Kind{Batches, Garbage, IndexBuilds} {
+		m.wantShare(t, k, 0.07, 0.08)
 	}
 }
 
 func TestNoKindStarvesUnderOverload(t *testing.T) {
 	m := (&model{fixed: ms / 2, requestEvery: time.Microsecond, bulk: allBulk()}).run()
 	m.wantShare(t, Requests, 0.4, 0.6)
-	for _, k := range allBulk() {
-		m.wantShare(t, k, 0.1, 0.25)
+	m.wantShare(t, Merges, 0.4, 0.6)
+	for _, k := range []Kind{Batches, Garbage, IndexBuilds} {
+		m.wantShare(t, k, 0.025, 0.1)
 	}
 }
 
@@ -136,8 +138,7 @@ func TestBatchesSlowDownToAFloorWhileAPeerLags(t *testing.T) {
 	}
 }
 
-// Merges may get only every third slice. With two peers under the same load, each must then have six times the rows of
-// a commit of requests.
+// Two peers under the same load write twice the rows of a commit of requests, and a merge must also catch up.
 func TestRows_AMergeGrowsWithSlowCommitsOfRequests(t *testing.T) {
 	start := time.Unix(1e9, 0)
 	for name, c := range map[string]struct {
@@ -160,7 +161,7 @@ func TestRows_AMergeGrowsWithSlowCommitsOfRequests(t *testing.T) {
 	}
 }
 
-// On a busy machine, a slice of garbage takes 30 ms however few rows it has. Merges take turns with it and with batches.
+// On a busy machine, a slice of garbage takes 30 ms however few rows it has.
 func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
 	var s Scheduler
 	now := time.Unix(1e9, 0)
@@ -177,11 +178,6 @@ func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
 		run(Batches, 20, 30*ms)
 		run(Requests, 40, 25*ms)
 	}
-	if rows := s.Rows(Merges, now); rows < 2*(200+120+40) {
-		t.Errorf("a merge has %d rows, fewer than two peers write meanwhile", rows)
-	}
-	run(Merges, 1000, 100*ms)
-	run(Requests, 40, 25*ms)
 	if rows := s.Rows(Merges, now); rows > 100+8*40 {
 		t.Errorf("after one commit of 40 requests, a merge has %d rows", rows)
 	}
@@ -238,23 +234,5 @@ func TestScheduler_ASmallMergeWaitsForExpectedRequestsAndStaysWhole(t *testing.T
 	}
 	if rows := s.Rows(Merges, now); rows < s.SmallMergeRows() {
 		t.Errorf("a slice has %d rows, although %d may join requests", rows, s.SmallMergeRows())
-	}
-}
-
-func TestRows_AMergeCoversTheCommitsSinceThePreviousOne(t *testing.T) {
-	start := time.Unix(1e9, 0)
-	commit := Transaction{Start: start, End: start.Add(50 * ms), Rows: 100, ExpectedRequests: 100}
-	var s Scheduler
-	for range 50 {
-		s.Record(Transaction{Kind: Merges, Start: start, End: start.Add(2 * ms), Rows: 100})
-	}
-	for i, want := range []int{900, 1700, 2500, 3300, 3300} {
-		if s.Record(commit); s.Rows(Merges, commit.End) != want {
-			t.Errorf("after %d commits, a merge has %d rows, want %d", i+1, s.Rows(Merges, commit.End), want)
-		}
-	}
-	commit.WithMerge = true
-	if s.Record(commit); s.Rows(Merges, commit.End) != 900 {
-		t.Errorf("after a commit that a merge has joined, a merge has %d rows, want 900", s.Rows(Merges, commit.End))
 	}
 }

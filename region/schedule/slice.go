@@ -40,28 +40,25 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
 	switch k {
-	case Merges: // It covers what peers have written since the previous merge.
-		commits := max(1, s.commitsSinceMerge)
-		return max(rows, s.SmallMergeRows(), min(s.peerRows(commits), s.maxRowsBeside(k, commits)))
+	case Merges:
+		return max(rows, s.SmallMergeRows(), min(s.peerRows(), s.maxRowsBeside(k)))
 	case Garbage:
-		return max(rows, min(s.last[Requests].ExpectedRequests, maxGarbageBesideRequests, s.maxRowsBeside(k, 1)))
+		return max(rows, min(s.last[Requests].ExpectedRequests, maxGarbageBesideRequests, s.maxRowsBeside(k)))
 	}
 	return rows
 }
 
-// maxRowsBeside limits a slice by the time of a number of commits like the last commit of requests. Otherwise the
-// requests that arrive during a long slice would make the next one longer still.
-func (s *Scheduler) maxRowsBeside(k Kind, commits int) int {
-	return s.rowCosts[k].Rows(min(time.Duration(commits)*maxSlicePerCommit*s.last[Requests].took(), maxSlice))
+// maxRowsBeside limits a slice by the time of the last commit of requests. Otherwise the requests that arrive during a
+// long slice would make the next one longer still.
+func (s *Scheduler) maxRowsBeside(k Kind) int {
+	return s.rowCosts[k].Rows(min(maxSlicePerCommit*s.last[Requests].took(), maxSlice))
 }
 
 // SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.
-func (s *Scheduler) SmallMergeRows() int { return min(s.peerRows(1), 500) }
+func (s *Scheduler) SmallMergeRows() int { return min(s.peerRows(), 500) }
 
-// peerRows estimates generously what peers under the same load write during a number of commits of requests.
-func (s *Scheduler) peerRows(commits int) int {
-	return 100 + 8*commits*s.last[Requests].ExpectedRequests
-}
+// peerRows estimates generously what peers under the same load write during a commit of requests.
+func (s *Scheduler) peerRows() int { return 100 + 8*s.last[Requests].ExpectedRequests }
 
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {

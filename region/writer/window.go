@@ -16,8 +16,11 @@ const (
 	windowWrites = 3 * writesPerPart
 	// writesPerPart is how much of a long request is prefetched at once.
 	writesPerPart = 128
-	// rowsPerPart and maxRowsPerPart bound that size for a delivery.
-	rowsPerPart, maxRowsPerPart = 256, 1024
+	// rowsPerPart is the least size of a part of a delivery, and rowsPerWarmPart the least while the data is in memory.
+	rowsPerPart, rowsPerWarmPart = 256, 1280
+	// maxRowsPerPart holds a full batch of an applier, because even a small remainder would wait for a merge of its own.
+	// With maxRowsStoredAhead, it stays below maxQueuedRows.
+	maxRowsPerPart = 3500
 	// rowsPerRequest is the size of that part for each local request in progress.
 	rowsPerRequest = 32
 	// maxLongRequests lets one long request be prefetched while another is committed.
@@ -98,10 +101,10 @@ func (w *Writer) rowsPerMergePart() int {
 
 // firstPartOf returns how many of the delivered entries are prefetched and stored together.
 func (w *Writer) firstPartOf(entries []*region.Entry) (n int) {
-	if !w.store.IsCold() {
-		return len(entries)
-	}
 	limit := w.rowsPerMergePart()
+	if !w.store.IsCold() {
+		limit = max(limit, rowsPerWarmPart)
+	}
 	for rows := 0; n < len(entries) && rows < limit; n++ {
 		rows += rowsOfEntries(entries[n])
 	}
