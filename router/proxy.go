@@ -33,7 +33,7 @@ type proxyRequest struct {
 	preferredRegion     string         // the region to try next, if it is ready
 	triedRegions        []int          // the indexes of the regions that were tried or are excluded
 	errorResponseCount  int            // the number of ready regions that responded with an error
-	upstreamOverloaded  bool           // a region was skipped because too many requests to it are in flight
+	upstreamOverloaded  bool           // a region was skipped with errOverloaded
 	servingRegionIndex  int            // the index of the region that responded; -1 for the router itself
 	streaming           bool           // the response body is sent after the handler has returned
 

@@ -35,7 +35,8 @@ func (u notSentError) Unwrap() error { return u.error }
 // errUnreachable means that a request was not sent, because the region does not respond to health checks.
 var errUnreachable = errors.New("does not respond in time")
 
-// errOverloaded means that a request was not sent, because too many requests to the region are in flight.
+// errOverloaded means that a request was not sent, because too many requests to the region are in flight, or
+// because connecting took too long.
 var errOverloaded = fmt.Errorf("too many requests are in flight: %w", os.ErrDeadlineExceeded)
 
 // errConnClosed means that the region closed a connection before a request was written to it.

@@ -4,7 +4,8 @@
 // Requests are single writes and small batches. All other work is bulk work, and is done in slices:
 //
 //   - A request waits for one slice at most. Requests and slices alternate, and the kinds of bulk work take turns, so no
-//     kind starves. Where commits are slow, a few requests join a slice of batches.
+//     kind starves. Large merges get several turns in a row. Where commits are slow, a few requests join a slice of
+//     batches.
 //   - A slice takes minSlice beyond the fixed cost of a commit, or more beside large or slow commits of
 //     requests. It grows to maxIdleSlice while no request comes.
 //   - While the backlog of merges or of garbage grows, their slices grow with it, and batches pause. Clients thus slow

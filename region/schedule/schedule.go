@@ -13,6 +13,9 @@ const (
 	// maxConsecutiveMerges is how many slices of large merges go ahead of other bulk work. Such work can wait, whereas
 	// the peers keep writing.
 	maxConsecutiveMerges = 3
+	// maxDelayByMerges is the time since its last slice from which other bulk work no longer yields to merges. It keeps
+	// batches from timing out while slices are long.
+	maxDelayByMerges = 1500 * time.Millisecond
 	// maxCPUPerRow is the most processor time that a row is assumed to take. Any further time is a wait for the disk.
 	maxCPUPerRow = 100 * time.Microsecond
 )
@@ -89,12 +92,9 @@ func (s *Scheduler) RequestsJoinBatches(waiting int) bool {
 	return waiting > 0 && waiting <= MinRows && s.joinedSlices < maxJoinedSlices && s.fixedCost.estimate() > minSlice/2
 }
 
-// nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is a large merge up to
-// maxConsecutiveMerges times, and otherwise the least recently served.
+// nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served,
+// unless a merge has priority.
 func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
-	if q.Length[Merges] > 0 && !q.MergeIsSmall && s.consecutiveMerges < maxConsecutiveMerges && !s.earliestStart(Merges, q).After(now) {
-		return Merges, now, true
-	}
 	for k := Requests + 1; k < NumKinds; k++ {
 		if q.Length[k] == 0 {
 			continue
@@ -103,7 +103,15 @@ func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, 
 			kind, at, ok = k, start, true
 		}
 	}
+	if s.mergeHasPriority(now, q) && now.Sub(s.servedAt[kind]) < maxDelayByMerges {
+		return Merges, now, true
+	}
 	return kind, at, ok
+}
+
+// mergeHasPriority reports whether a large merge may start now, and may go ahead of other bulk work.
+func (s *Scheduler) mergeHasPriority(now time.Time, q Queues) bool {
+	return q.Length[Merges] > 0 && !q.MergeIsSmall && s.consecutiveMerges < maxConsecutiveMerges && !s.earliestStart(Merges, q).After(now)
 }
 
 func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {

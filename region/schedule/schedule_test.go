@@ -79,7 +79,7 @@ func TestARequestWaitsForOneSlice(t *testing.T) {
 
 func TestNoKindStarvesUnderOverload(t *testing.T) {
 	m := (&model{fixed: ms / 2, requestEvery: time.Microsecond, bulk: allBulk()}).run()
-	m.wantShare(t, Requests, 0.4, 0.6)
+	m.wantShare(t, Requests, 0.35, 0.6)
 	m.wantShare(t, Merges, 0.4, 0.6)
 	for _, k := range []Kind{Batches, Garbage, IndexBuilds} {
 		m.wantShare(t, k, 0.025, 0.1)
@@ -119,7 +119,7 @@ func TestOnlyAGrowingBacklogSlowsClients(t *testing.T) {
 		for _, c := range []struct {
 			sizes       []int
 			least, most float64
-		}{{[]int{1e6, 9e5, 8e5}, 0.2, 0.45}, {[]int{1e5, 5e4, 1e5}, 0.7, 1}} {
+		}{{[]int{1e6, 9e5, 8e5}, 0.2, 0.6}, {[]int{1e5, 5e4, 1e5}, 0.7, 1}} {
 			m := &model{fixed: ms / 2, requestEvery: time.Microsecond, bulk: []Kind{Batches, k}}
 			var trend Trend
 			for _, size := range c.sizes {

@@ -18,8 +18,8 @@ const (
 	writesPerPart = 128
 	// rowsPerPart is the least size of a part of a delivery, and rowsPerWarmPart the least while the data is in memory.
 	rowsPerPart, rowsPerWarmPart = 256, 1280
-	// maxRowsPerPart holds a full batch of an applier, because even a small remainder would wait for a merge of its own.
-	// With maxRowsStoredAhead, it stays below maxQueuedRows.
+	// maxRowsPerPart is the size of a part beside a hundred requests or more. It holds a full batch of an applier, because
+	// even a small remainder would wait for a merge of its own.
 	maxRowsPerPart = 3500
 	// rowsPerRequest is the size of that part for each local request in progress.
 	rowsPerRequest = 32
@@ -94,7 +94,7 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 
 // rowsPerMergePart returns how many rows of a peer's log are prefetched at once. A peer delivers one part at a time, so a
 // part must cover what the peer writes meanwhile, or merges would fall behind. That is many times what the local clients
-// have in progress: a part has more to prefetch, takes turns with other bulk work, and includes the peer's bulk work.
+// have in progress: a part has more to prefetch, waits for other bulk work, and includes the peer's bulk work.
 func (w *Writer) rowsPerMergePart() int {
 	return min(max(rowsPerPart, rowsPerRequest*w.queues.admittedRequests()), maxRowsPerPart)
 }
