@@ -178,7 +178,7 @@ func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
 		run(Batches, 20, 30*ms)
 		run(Requests, 40, 25*ms)
 	}
-	if rows := s.Rows(Merges, now); rows > 100+8*40 {
+	if rows := s.Rows(Merges, now); rows != 100+8*40 {
 		t.Errorf("after one commit of 40 requests, a merge has %d rows", rows)
 	}
 	for requests, want := range map[int]int{120: 120, 4000: maxGarbageBesideRequests} {
@@ -234,5 +234,22 @@ func TestScheduler_ASmallMergeWaitsForExpectedRequestsAndStaysWhole(t *testing.T
 	}
 	if rows := s.Rows(Merges, now); rows < s.SmallMergeRows() {
 		t.Errorf("a slice has %d rows, although %d may join requests", rows, s.SmallMergeRows())
+	}
+}
+
+func TestNext_MergesGoAheadOfOtherBulkWorkForALimitedTime(t *testing.T) {
+	for slice, want := range map[time.Duration]string{2 * ms: "bmgmmmbmmmgmmm", 200 * ms: "bmgmbmgmbmgmbm"} {
+		var s Scheduler
+		now, got := time.Unix(1e9, 0), ""
+		for len(got) < len(want) {
+			kind, at, _ := s.Next(now, Queues{Length: [NumKinds]int{Requests: 1, Batches: 1, Merges: 1, Garbage: 1}})
+			now = at.Add(slice)
+			if s.Record(Transaction{Kind: kind, Start: at, End: now}); kind != Requests {
+				got += kind.String()[:1]
+			}
+		}
+		if got != want {
+			t.Errorf("with transactions of %v, the slices are %s, want %s", slice, got, want)
+		}
 	}
 }

@@ -85,9 +85,9 @@ func (r *remote) event(ordinal uint64) region.Event {
 	return region.Event{Kind: region.ProfilePut, Key: key, Value: `{"name":"someone","age":42}`, Stamp: crdt.Stamp(ordinal)}
 }
 
-// deliver hands over the log as the applier does: 1,000 events at once.
+// deliver hands over the log as the applier does: 3,000 events at once.
 func (r *remote) deliver(ctx context.Context, to *rig, from int) error {
-	for entries := range slices.Chunk(r.log[from:], 20) {
+	for entries := range slices.Chunk(r.log[from:], 60) {
 		if err := to.writer.Deliver(ctx, entries); err != nil {
 			return err
 		}

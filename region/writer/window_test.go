@@ -80,7 +80,7 @@ func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
 	r.writer = writer.New(writer.Config{Region: "us"}, s, r.tracker)
 	r.run(t, r.writer)
 	peer := newRemote("eu")
-	peer.backlog(3000, 100)
+	peer.backlog(5400, 100)
 	deliver(t, r.writer, peer.log[:6]...)
 
 	var clients sync.WaitGroup
@@ -97,7 +97,26 @@ func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
 	deliver(t, r.writer, peer.log[6:18]...)
 	admit(180)
 	deliver(t, r.writer, peer.log[18:]...)
-	if !slices.Equal(s.bulk, []int{300, 300, 700, 500}) || !slices.Equal(s.requests, []int{1100, 100}) {
+	if !slices.Equal(s.bulk, []int{300, 300, 700, 500}) || !slices.Equal(s.requests, []int{3500, 100}) {
 		t.Errorf("the parts %v were prefetched as bulk work, and %v with the requests", s.bulk, s.requests)
+	}
+}
+
+// warmStore records prefetches like crowdedStore, but has all data in memory.
+type warmStore struct{ crowdedStore }
+
+func (*warmStore) IsCold() bool { return false }
+
+func TestDeliver_AFullBatchIsStoredInPartsBesideFewRequests(t *testing.T) {
+	t.Parallel()
+	r := &rig{dsn: newDatabase(t)}
+	r.store, r.tracker, _ = r.open(t, r.dsn, nil)
+	s := &warmStore{crowdedStore{coldStore: coldStore{Postgres: writer.Postgres{Store: r.store}}}}
+	r.writer = writer.New(writer.Config{Region: "us"}, s, r.tracker)
+	r.run(t, r.writer)
+	peer := newRemote("eu")
+	peer.backlog(3000, 100)
+	if deliver(t, r.writer, peer.log...); !slices.Equal(s.bulk, []int{1300, 1300, 400}) {
+		t.Errorf("the parts have %v rows", s.bulk)
 	}
 }
