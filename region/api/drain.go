@@ -71,5 +71,9 @@ func (c *httpCall) admitWrite() error {
 
 func (c *httpCall) refuseAsStopping() error {
 	c.req.Response.Header.Set(contract.StoppingHeader, "true")
+	return errShuttingDown()
+}
+
+func errShuttingDown() error {
 	return problemNotReady.withDetail("Try another region: this one is shutting down.")
 }
