@@ -36,7 +36,7 @@ func (f *proxyRequest) notSentRefusal() refusal {
 		return refusal{503, "busy", "Nothing was done: the condition cannot be checked until earlier writes in another region have ended. Repeat it after Retry-After seconds."}
 	}
 	if f.upstreamOverloaded {
-		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
+		return refusal{503, "busy", "No region was asked: too many requests are in progress, or connecting took too long. Repeat it after Retry-After seconds."}
 	}
 	return f.noRegionRefusal()
 }

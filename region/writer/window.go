@@ -18,7 +18,7 @@ const (
 	writesPerPart = 128
 	// rowsPerPart is the least size of a part of a delivery, and rowsPerWarmPart the least while the data is in memory.
 	rowsPerPart, rowsPerWarmPart = 256, 1280
-	// maxRowsPerPart is the size of a part beside a hundred requests or more. It holds a full batch of an applier, because
+	// maxRowsPerPart is the size of a part beside many requests. It holds a full batch of an applier, because
 	// even a small remainder would wait for a merge of its own.
 	maxRowsPerPart = 3500
 	// rowsPerRequest is the size of that part for each local request in progress.
