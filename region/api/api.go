@@ -135,7 +135,7 @@ type API struct {
 	unknownEndpoint   *endpoint // counts the requests without a route
 	callPool          sync.Pool
 	deadlines         *deadlineCache
-	servingCtx        context.Context               // cancelled when the region begins to shut down
+	servingCtx        context.Context               // cancelled when the server stops accepting connections
 	lastEncodedVector atomic.Pointer[encodedVector] // cached encoding of the last response's version vector
 	drainMark         atomic.Value                  // the string for contract.DrainHeader
 	writes            writeAdmission

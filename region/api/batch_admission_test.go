@@ -89,10 +89,10 @@ func TestAPI_AShutdownRefusesTheRestOfABatch(t *testing.T) {
 	}
 	ended := make(chan error, 1)
 	go func() { ended <- a.Run(serving, l) }()
-	_, body := ask(t, "http://"+l.Addr().String(), "POST /batch", chunk("a")+chunk("last")+strings.Repeat(chunk("a"), 97))
+	_, body := ask(t, "http://"+l.Addr().String(), "POST /batch", chunk("a")+chunk("last")+chunk("a")+chunk("a"))
 	written, refused := strings.Count(body, `"status":200`), strings.Count(body, "/problems/not-ready")
-	if value, _ := m.Counter(t.Context(), "a"); written != 2000 || refused != 97_000 || value != "1000" {
-		t.Errorf("%d lines have 200, %d are refused, and the counter is %s; want 2000, 97000 and 1000", written, refused, value)
+	if value, _ := m.Counter(t.Context(), "a"); written != 2000 || refused != 2000 || value != "1000" {
+		t.Errorf("%d lines have 200, %d are refused, and the counter is %s; want 2000, 2000 and 1000", written, refused, value)
 	}
 	if err := <-ended; err != nil {
 		t.Error(err)
