@@ -58,6 +58,9 @@ type Config struct {
 	SnapshotChunkTimeout time.Duration
 	// SnapshotKeepTime is how long a resumable snapshot is kept without a request. Defaults to snapshot.KeepTime.
 	SnapshotKeepTime time.Duration
+	// BatchShutdownGrace is how long batches may continue once a shutdown waits for them. It must be shorter than that
+	// wait. Defaults to 8s.
+	BatchShutdownGrace time.Duration
 	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
 	MaxConcurrentBatches int
 	// OnStreamGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.
@@ -79,6 +82,7 @@ func (c Config) withDefaults() Config {
 	c.IdleTimeout = cmp.Or(c.IdleTimeout, httpserver.IdleTimeout)
 	c.SnapshotChunkTimeout = cmp.Or(c.SnapshotChunkTimeout, 30*time.Second)
 	c.SnapshotKeepTime = cmp.Or(c.SnapshotKeepTime, snapshot.KeepTime)
+	c.BatchShutdownGrace = cmp.Or(c.BatchShutdownGrace, 8*time.Second)
 	c.MaxConcurrentBatches = cmp.Or(c.MaxConcurrentBatches, 16)
 	if c.OnStreamGap == nil {
 		c.OnStreamGap = func(uint64) {}

@@ -126,15 +126,14 @@ func (b *batchRequest) commitFirstChunk() error {
 	return nil
 }
 
-// commitChunk commits the parsed lines of a batch that has begun, and encodes their results. Once the server is about to
-// close its connections, the remaining lines are refused, so that the client learns which ones were written.
+// commitChunk commits the parsed lines of a batch that has begun, and encodes their results.
 func (b *batchRequest) commitChunk() {
 	if b.batch.Refusal == nil {
 		if b.batch.Refusal = b.acquireCommitSlot(); b.batch.Refusal == nil {
 			defer b.releaseCommitSlot()
 		}
 	}
-	if b.api.servingCtx.Err() != nil {
+	if b.api.writes.batchesEnded.Load() {
 		b.batch.Refusal = errShuttingDown()
 	}
 	b.batch.WriteEach(b.chunkLines)

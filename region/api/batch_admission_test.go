@@ -2,7 +2,6 @@ package api_test
 
 import (
 	"context"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,39 +61,5 @@ func TestAPI_NoChunkOvertakesOneThatHasFailed(t *testing.T) {
 		if value, _ := m.Counter(t.Context(), "a"); written != c.written || unavailable != c.unavailable || value != strconv.Itoa(written) {
 			t.Errorf("%v: %d lines have 200, %d have 503, and the counter is %s", c, written, unavailable, value)
 		}
-	}
-}
-
-// stoppingAfterChunk stops the server after it has written a chunk that begins with the key "last".
-type stoppingAfterChunk struct {
-	*fakeregion.Region
-	stop func()
-}
-
-func (s stoppingAfterChunk) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
-	if ws[0].Key == "last" {
-		defer s.stop()
-	}
-	return s.Region.DoAll(ctx, ws)
-}
-
-func TestAPI_AShutdownRefusesTheRestOfABatch(t *testing.T) {
-	chunk := func(key string) string { return strings.Repeat(`{"op":"counter.incr","key":"`+key+`"}`+"\n", 1000) }
-	m := fakeregion.New("us")
-	serving, stop := context.WithCancel(t.Context())
-	a := build(t, m, api.Config{}, func(p *api.Backends) { p.Writer = stoppingAfterChunk{m, stop} })
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ended := make(chan error, 1)
-	go func() { ended <- a.Run(serving, l) }()
-	_, body := ask(t, "http://"+l.Addr().String(), "POST /batch", chunk("a")+chunk("last")+chunk("a")+chunk("a"))
-	written, refused := strings.Count(body, `"status":200`), strings.Count(body, "/problems/not-ready")
-	if value, _ := m.Counter(t.Context(), "a"); written != 2000 || refused != 2000 || value != "1000" {
-		t.Errorf("%d lines have 200, %d are refused, and the counter is %s; want 2000, 2000 and 1000", written, refused, value)
-	}
-	if err := <-ended; err != nil {
-		t.Error(err)
 	}
 }

@@ -46,15 +46,23 @@ func (a *API) ReplaceDrainOrder(old, adopted string) { a.drainMark.CompareAndSwa
 
 // writeAdmission counts the writes in progress, so that a stopping region knows when its last one has ended.
 type writeAdmission struct {
-	stopped    atomic.Bool
-	inProgress atomic.Int64
+	stopped      atomic.Bool
+	batchesEnded atomic.Bool // whether batches in progress must refuse their remaining lines
+	inProgress   atomic.Int64
 }
 
 // StopWrites makes the API refuse all further writes, and waits for those in progress. It returns an error if ctx ends
 // first. Reads are still served.
 func (a *API) StopWrites(ctx context.Context) error {
 	a.writes.stopped.Store(true)
+	a.endBatchesAfterGrace()
 	return poll.Until(ctx, 5*time.Millisecond, func() (bool, error) { return a.writes.inProgress.Load() == 0, nil })
+}
+
+// endBatchesAfterGrace makes batches refuse their remaining lines after Config.BatchShutdownGrace. Their clients thus
+// learn which lines were written, and the peers can receive all of those, before the region stops.
+func (a *API) endBatchesAfterGrace() {
+	time.AfterFunc(a.cfg.BatchShutdownGrace, func() { a.writes.batchesEnded.Store(true) })
 }
 
 // admitWrite counts the call as a write in progress until it finishes, or refuses it after StopWrites.
