@@ -16,8 +16,8 @@ const ledgerPage = "# Consistency ledger\n\n" +
 	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost, with the age of the oldest. " +
 	"Removals of tags and fields can be lost too, but are not counted. " +
 	"Bytes already sent still arrive. A region that is cut off before its disks are destroyed loses all writes since the cut.\n\n" +
-	"Default writes on destroyed disks are measured under a local-only load, whose counters, sets and texts are shipped at once and take earlier writes with them. " +
-	"A load of only profiles and prefs can lose its last 10 ms. The other RPO figures, and those of stocks and handles, are from a mixed load.\n\n" +
+	"The measured loads have counters, sets and texts, which are shipped at once and take earlier writes with them. " +
+	"A load of only profiles and prefs can lose its last 10 ms.\n\n" +
 	"Latencies are medians under light load, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
 	"[Performance](performance.md) has latencies under heavy load.\n\n" +
 	"## Why these models\n\n" +
@@ -107,29 +107,25 @@ func (l ledger) lossesAndLatencies(class region.Class) []string {
 	if class == region.Handle {
 		defaultAck, local, remote = "peer", "none", l.latency(`handle of [^;]+`)
 	}
-	defaultLoad := localOnlyLoad
-	if class == region.Stock || class == region.Handle { // The local-only load has neither.
-		defaultLoad = mixedLoad
-	}
-	return []string{
-		l.loss("killed", mixedLoad, class, defaultAck), l.loss("destroyed", defaultLoad, class, defaultAck), l.loss("destroyed", mixedLoad, class, "peer"),
-		local, remote,
-	}
+	return []string{l.loss("killed", class, defaultAck), l.loss("destroyed", class, defaultAck), l.loss("destroyed", class, "peer"), local, remote}
 }
 
-// These patterns match the load in a row of the loss record. A record that names no load had the mixed one.
-const localOnlyLoad, mixedLoad = `local-only;`, `(?:mixed;)?`
-
-// loss returns how many acknowledged writes the fault lost under the load.
-func (l ledger) loss(fault, load string, class region.Class, ack string) string {
-	found := l.find("loss", fmt.Sprintf(`%s;%s%s;%s;([1-9]\d*);(\d+);([\d.]+)`, fault, load, class, ack))
-	if len(found) == 0 {
+// loss returns how many acknowledged writes the fault lost under all loads together.
+func (l ledger) loss(fault string, class region.Class, ack string) string {
+	var acknowledged, lost int
+	var oldest float64
+	for _, row := range l.find("loss", fmt.Sprintf(`%s;(?:[^;]+;)?%s;%s;(\d+);(\d+);(\d+(?:\.\d+)?)`, fault, class, ack)) {
+		writes, _ := strconv.Atoi(row[0]) // The pattern admits only numbers.
+		missing, _ := strconv.Atoi(row[1])
+		age, _ := strconv.ParseFloat(row[2], 64)
+		acknowledged, lost, oldest = acknowledged+writes, lost+missing, max(oldest, age)
+	}
+	if acknowledged == 0 {
 		return notMeasured
 	}
-	acknowledged, lost, age := found[0][0], found[0][1], found[0][2]
-	figure := lost + " of " + acknowledged
-	if lost != "0" {
-		figure += ", " + age + " ms"
+	figure := fmt.Sprintf("%d of %d", lost, acknowledged)
+	if lost > 0 {
+		figure += fmt.Sprintf(", %.1f ms", oldest)
 	}
 	return l.link("loss", figure)
 }

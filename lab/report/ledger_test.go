@@ -25,9 +25,13 @@ func TestLedger_IsThatOfTheCommittedRecords(t *testing.T) {
 
 func TestLedger_ShowsWhatIsBrokenOrMissing(t *testing.T) {
 	r := record("loss", 1)
-	r.Tables[0].Rows = [][]string{{"killed", "mixed", "tags", "local", "0", "0", "0.0"}, {"destroyed", "local-only", "tags", "local", "90", "2", "7.5"}}
+	r.Tables[0].Rows = [][]string{
+		{"killed", "mixed", "tags", "local", "0", "0", "0.0"},
+		{"destroyed", "local-only", "tags", "local", "60", "2", "7.5"},
+		{"destroyed", "mixed", "tags", "local", "30", "1", "0.5"},
+	}
 	r.Assert(false, "nothing durable is missing", "1 is")
-	const want = "| not measured | [**BROKEN**: 2 of 90, 7.5 ms](results/loss.md) | not measured |"
+	const want = "| not measured | [**BROKEN**: 3 of 90, 7.5 ms](results/loss.md) | not measured |"
 	if page := string(RenderLedger(r)); !strings.Contains(page, want) || strings.Count(page, "results/") != 1 {
 		t.Errorf("want only the figure %q in\n%s", want, page)
 	}
