@@ -15,7 +15,8 @@ import (
 
 const (
 	expiryClients, setsPerBatch = 4, 100
-	expirySamples               = 18
+	// expirySamples is high because the rows vary threefold within seconds, as batches pause and resume.
+	expirySamples = 90
 
 	// maxGrowth bounds the median number of rows in the last third of the run, as a multiple of that in the second third.
 	// Steady growth from zero yields 1.7.
