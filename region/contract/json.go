@@ -78,17 +78,11 @@ func cutJSONValue(b []byte) (value, rest []byte) {
 
 // measureJSONValue returns the length and nesting depth of the first JSON value in b, with the white space around it.
 func measureJSONValue(b []byte) (length, maxDepth int) {
-	level, quoted := 0, false
+	level := 0
 	for i := 0; i < len(b); i++ {
 		switch ch := b[i]; {
-		case quoted:
-			if ch == '\\' {
-				i++
-			} else if ch == '"' {
-				quoted = false
-			}
 		case ch == '"':
-			quoted = true
+			i = closingQuote(b, i)
 		case ch == '{' || ch == '[':
 			level++
 			maxDepth = max(maxDepth, level)
@@ -101,6 +95,24 @@ func measureJSONValue(b []byte) (length, maxDepth int) {
 		}
 	}
 	return len(b), maxDepth
+}
+
+// closingQuote returns the index of the quote that ends the JSON string at b[open], or len(b) if there is none.
+func closingQuote(b []byte, open int) int {
+	for i := open + 1; ; i++ {
+		n := bytes.IndexByte(b[i:], '"')
+		if n < 0 {
+			return len(b)
+		}
+		i += n
+		backslashes := 0
+		for b[i-1-backslashes] == '\\' {
+			backslashes++
+		}
+		if backslashes%2 == 0 {
+			return i
+		}
+	}
 }
 
 // unquoteName decodes a raw JSON string, and reports whether it is a valid name.

@@ -78,3 +78,16 @@ func FuzzPeek(f *testing.F) {
 		}
 	})
 }
+
+func TestMeasureJSONValue_SkipsStrings(t *testing.T) {
+	for _, value := range []string{`""`, `"[,"`, `"\",["`, `"\\"`, `"\\\",["`, `"a\\\\"`} {
+		if n, depth := measureJSONValue([]byte(value + `,"next"`)); n != len(value) || depth != 0 {
+			t.Errorf("%s has the length %d and the depth %d", value, n, depth)
+		}
+	}
+	for _, truncated := range []string{`"`, `"\`, `"\"`} {
+		if n, _ := measureJSONValue([]byte(truncated)); n != len(truncated) {
+			t.Errorf("%s has the length %d", truncated, n)
+		}
+	}
+}
