@@ -75,7 +75,7 @@ func (b *batchRequest) parseNextChunk(n int) bool {
 	for handleLines := 0; len(b.unparsedBody) > 0 && len(b.chunkLines)-handleLines*2/3 < n; {
 		var text []byte
 		text, b.unparsedBody = contract.CutLine(b.unparsedBody) // The body is trimmed, so there is a line.
-		pace.step()
+		pace.stepToParse(text)
 		b.chunkLines = append(b.chunkLines, b.parseLine(text))
 		b.parsedLineCount++
 		if !b.atomic && b.chunkLines[len(b.chunkLines)-1].IsHandle() {

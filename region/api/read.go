@@ -37,7 +37,7 @@ func (c *httpCall) parseBulkReadBody() (lines []service.Lookup, err error) {
 		if len(lines) == contract.MaxRecordsPerResponse {
 			return nil, problemTooLarge.withDetail("Read at most %d records at once.", contract.MaxRecordsPerResponse)
 		}
-		pace.step()
+		pace.stepToParse(text)
 		ref, tagQuery, err := contract.ParseReadLine(&c.compactBody, text)
 		lines = append(lines, service.Lookup{Ref: ref, Part: tagQuery, Err: err})
 	}
