@@ -23,11 +23,12 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		return b, nil
 	}
 	c, _ := req.Conn().(*conn)
-	need := 512
+	need, final := 512, limit+1
 	if length >= 0 {
-		need = min(length+1, smallBodyLimit+1) // The buffer of a large body is charged before the body arrives.
+		final = length + 1
+		need = min(final, smallBodyLimit+1) // The buffer of a large body is charged before the body arrives.
 	}
-	b, err := c.growBuffer(b, need)
+	b, err := c.growBuffer(b, need, final)
 	for sent := 0; err == nil; {
 		n := 0
 		n, err = body.Read(b[len(b):min(cap(b), limit+1)])
@@ -41,7 +42,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 			return b, err
 		}
 		if sent, err = c.extendReadDeadline(sent + n); err == nil {
-			b, err = c.growBuffer(b, 1)
+			b, err = c.growBuffer(b, 1, final)
 		}
 	}
 	return b, err
@@ -86,7 +87,7 @@ func (b *limitedBuffer) Write(p []byte) (n int, err error) {
 	if len(p) > b.limit-len(b.bytes) {
 		return 0, ErrTooLarge
 	}
-	if b.bytes, err = b.conn.growBuffer(b.bytes, len(p)); err != nil {
+	if b.bytes, err = b.conn.growBuffer(b.bytes, len(p), b.limit); err != nil {
 		return 0, err
 	}
 	b.bytes = append(b.bytes, p...)

@@ -58,9 +58,12 @@ func (cs *listener) evictIdle() bool {
 	return true
 }
 
-// onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, and tracks idle time.
+// onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, pauses after a refused
+// one, and tracks idle time.
 func (c *conn) onStateChange(state fasthttp.ConnState) {
-	if c.releaseMemory(state); state == fasthttp.StateIdle {
+	c.releaseMemory(state)
+	if state == fasthttp.StateIdle {
+		c.listener.pause(c.refusedBytes)
 		c.idleSince.Store(time.Now().UnixNano())
 	} else {
 		c.idleSince.Store(0)
@@ -74,6 +77,7 @@ func (s *Server) handle(req *fasthttp.RequestCtx) {
 		s.ErrorHandler(req, ErrTooManyConns)
 	} else {
 		s.Handler(req)
+		c.refusedBytes = refusedBodyBytes(req)
 	}
 	if c.overConnLimit || c.listener.keepAliveOff.Load() {
 		req.SetConnectionClose()

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -18,6 +19,9 @@ const (
 	// lingerTimeout is how long a client that got an early response may keep sending its request. Closing a connection
 	// with unread data resets it, and the client would lose the response.
 	lingerTimeout = 10 * time.Second
+	// bytesPerYield is how much of a refused body is discarded before other goroutines run. Go would otherwise give 10 ms
+	// to each fast sender in turn, and every step of a commit would wait for all of them.
+	bytesPerYield = 64 << 10
 	// acceptRetryDelay is the delay before Accept tries again after running out of file descriptors.
 	acceptRetryDelay = 100 * time.Millisecond
 	// tlsHandshakeRecordType is the first byte that a TLS client sends.
@@ -28,10 +32,12 @@ const (
 type listener struct {
 	net.Listener
 	server         *Server
-	activeConns    sync.WaitGroup // counts the connections that the server has not closed yet
-	largeBodyBytes atomic.Int64   // the memory reserved for large bodies
-	smallBodyBytes atomic.Int64   // the memory reserved for small bodies
-	keepAliveOff   atomic.Bool    // each response closes its connection
+	stopping       <-chan struct{} // closed when the server begins to shut down
+	activeConns    sync.WaitGroup  // counts the connections that the server has not closed yet
+	largeBodyBytes atomic.Int64    // the memory reserved for large bodies
+	smallBodyBytes atomic.Int64    // the memory reserved for small bodies
+	refusedBytes   atomic.Int64    // the size of the refused bodies whose connections are paused
+	keepAliveOff   atomic.Bool     // each response closes its connection
 
 	mu             sync.Mutex
 	openConns      map[*conn]struct{}
@@ -52,12 +58,13 @@ type conn struct {
 	closeOnce                  sync.Once
 
 	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
+	refusedBytes  int          // the size of the last body, if it was refused and the connection must pause
 	idleSince     atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
 	reservedMemory
 }
 
-func newListener(l net.Listener, s *Server) *listener {
-	return &listener{Listener: l, server: s, openConns: map[*conn]struct{}{}, streamingConns: map[*conn]struct{}{}}
+func newListener(l net.Listener, s *Server, stopping <-chan struct{}) *listener {
+	return &listener{Listener: l, server: s, stopping: stopping, openConns: map[*conn]struct{}{}, streamingConns: map[*conn]struct{}{}}
 }
 
 // Accept implements net.Listener.
@@ -156,8 +163,9 @@ func (c *conn) Close() error {
 // server may be reading too, so it uses rawConn, which is safe for concurrent reads.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
-	if c.rawConn.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {
-		_, _ = io.Copy(io.Discard, c.rawConn) // the connection is closed whatever the error
+	c.listener.pause(smallBodyLimit)
+	for err := c.rawConn.SetReadDeadline(time.Now().Add(lingerTimeout)); err == nil; runtime.Gosched() {
+		_, err = io.CopyN(io.Discard, c.rawConn, bytesPerYield)
 	}
 }
 

@@ -39,20 +39,27 @@ func (c *conn) reserveSmallBodyMemory(n int) error {
 	return nil
 }
 
-// growBuffer extends the capacity of the buffer b by at least n bytes, and charges a large buffer to the memory budget.
-// On a nil connection, nothing is charged.
-func (c *conn) growBuffer(b []byte, n int) ([]byte, error) {
-	had := cap(b)
-	if b = slices.Grow(b, n); len(b)+n <= smallBodyLimit && had <= smallBodyLimit {
+// growBuffer makes room for n more bytes in the buffer b, which will need at most the capacity final. A large buffer is
+// charged to the memory budget before it is allocated. On a nil connection, nothing is charged.
+func (c *conn) growBuffer(b []byte, n, final int) ([]byte, error) {
+	had, need := cap(b), len(b)+n
+	if need <= smallBodyLimit && had <= smallBodyLimit {
+		b = slices.Grow(b, n)
 		return b[:len(b):min(cap(b), smallBodyLimit)], nil // The allocator's rounding must not make the buffer large.
 	}
-	if c == nil || cap(b) == had {
+	if need <= had {
 		return b, nil
 	}
+	size := max(need, min(2*had, final)) // slices.Grow adds only a quarter, and so would copy a body four times.
 	if had <= smallBodyLimit {
 		had = 0
 	}
-	return b, c.reserveLargeBodyMemory(int64(cap(b) - had))
+	if c != nil {
+		if err := c.reserveLargeBodyMemory(int64(size - had)); err != nil {
+			return b, err
+		}
+	}
+	return append(make([]byte, 0, size), b...), nil
 }
 
 // ReserveResponseMemory charges a response of n bytes to the memory budget until the client has read it. It returns

@@ -60,7 +60,7 @@ type Server struct {
 // Run serves clients on l until ctx ends. It then gives requests in progress DrainTimeout to finish, calls abort, which
 // must cancel the remaining requests, and closes every connection.
 func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
-	server, conns := s.newFastHTTPServer(), newListener(l, s)
+	server, conns := s.newFastHTTPServer(), newListener(l, s, ctx.Done())
 	if down, _ := ctx.Value(shutdownKey{}).(shutdown); down.delay > 0 {
 		defer context.AfterFunc(down.signal, func() { conns.keepAliveOff.Store(true) })()
 	}

@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // The usual load is that of pangea bench, and the sizes are the limits of docs/api.md.
@@ -24,6 +26,9 @@ const (
 	conns = 10 * usualConns
 	every = time.Second * conns / (10 * usualRate) // a client sends its next request then, or when it has its response
 	phase = 6 * time.Second
+
+	// minLargeWrites is several times what a server completes if it spends its time on the requests that it refuses.
+	minLargeWrites = 300
 )
 
 // storm is the load on one address. No client heeds Retry-After. Each write has a key of its own.
@@ -43,7 +48,8 @@ type outcome struct {
 	wrong  string
 }
 
-// run has small requests for one phase after the last client has connected, and large ones for another.
+// run has small requests for one phase after the last client has connected, and large ones for three more. That
+// is longer than a request's timeout, so a write that is accepted and then starves gets 504.
 func (s *storm) run() {
 	var connected, ended sync.WaitGroup
 	connected.Add(conns)
@@ -56,7 +62,7 @@ func (s *storm) run() {
 			v.put("small write", 10)
 			connected.Done()
 			repeat(large(), v.small)
-			repeat(large().Add(phase), v.large)
+			repeat(large().Add(3*phase), v.large)
 		})
 	}
 	ended.Wait()
@@ -190,5 +196,8 @@ func (s *storm) check(t *testing.T) {
 	}
 	if shed == 0 || s.outcomes[outcome{kind: "small write", status: 200}] == 0 || s.outcomes[outcome{kind: "large write", status: 200}] == 0 {
 		t.Error("nothing was shed, or no write of some size was served")
+	}
+	if served := s.outcomes[outcome{kind: "large write", status: 200}]; served < minLargeWrites {
+		tier.MissedTarget(t, "%d large writes were served, want at least %d", served, minLargeWrites)
 	}
 }
