@@ -1,38 +1,34 @@
 package httpserver
 
-import (
-	"net/http"
-	"time"
-
-	"github.com/valyala/fasthttp"
-)
+import "time"
 
 const (
-	// refusedBytesPerSecond is about the highest rate at which a server reads bodies that it then refuses.
-	refusedBytesPerSecond = 32 << 20
-	// maxPause leaves half of a router's timeout to a request that waits for the end of a pause.
-	maxPause = 5 * time.Second
+	// pausedBytesPerSecond converts the size of all paused bodies into the length of the next pause.
+	pausedBytesPerSecond = 32 << 20
+	// maxPause is below a third of a router's timeout, so that a router can still retry a write in another region.
+	maxPause = 3 * time.Second
 )
 
-// refusedBodyBytes returns the size of a small request body that got the status 503, and otherwise 0.
-func refusedBodyBytes(req *fasthttp.RequestCtx) int {
-	if n := req.Request.Header.ContentLength(); IsSmallBody(n) && req.Response.StatusCode() == http.StatusServiceUnavailable {
-		return n
+// pauseAfterRefusal delays reading a body of the given Content-Length if the connection's previous request got 503.
+// Thousands of clients that ignore Retry-After would otherwise leave no processor time for the accepted requests. Tiny
+// bodies cost little, and do not wait: behind a proxy, they may come from another client.
+func (c *conn) pauseAfterRefusal(length int) {
+	switch {
+	case c == nil || !c.lastRequestRefused:
+	case length == chunkedLength:
+		c.listener.pause(smallBodyLimit)
+	case length > MaxUnbudgetedBodyBytes:
+		c.listener.pause(min(length, smallBodyLimit)) // One large body must not delay all others.
 	}
-	return 0
 }
 
-// pause delays further reading from a connection on which a body of n bytes was refused. The refusal has already been
-// sent. Without the pause, thousands of clients that ignore Retry-After would leave no processor time for the accepted
-// requests. It grows with the bodies of all paused connections, and is negligible while those are few.
+// pause delays the reader of n bytes. The delay grows with the bytes of all paused readers, and is negligible while
+// those are few.
 func (cs *listener) pause(n int) {
-	if n == 0 {
-		return
-	}
-	total := cs.refusedBytes.Add(int64(n))
-	defer cs.refusedBytes.Add(-int64(n))
+	total := cs.pausedBytes.Add(int64(n))
+	defer cs.pausedBytes.Add(-int64(n))
 	select {
-	case <-time.After(min(time.Duration(total)*time.Second/refusedBytesPerSecond, maxPause)):
+	case <-time.After(min(time.Duration(total)*time.Second/pausedBytesPerSecond, maxPause)):
 	case <-cs.stopping:
 	}
 }

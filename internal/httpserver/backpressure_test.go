@@ -11,18 +11,24 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// pausesAfter serves a request on each of some connections at once, and returns their pauses.
-func pausesAfter(cs *listener, conns, bodyBytes, status int) []time.Duration {
-	cs.server = &Server{Handler: func(req *fasthttp.RequestCtx) { req.SetStatusCode(status) }}
+// pausesAfter sends two requests on each of some connections at once, and returns how long each connection took. All
+// responses have the given status.
+func pausesAfter(t *testing.T, cs *listener, conns, length, status int) []time.Duration {
+	cs.server = &Server{MemoryBudget: DefaultMemoryBudget, Handler: func(req *fasthttp.RequestCtx) {
+		if _, err := ReadBody(req, nil, 8<<20); err != nil {
+			t.Error(err)
+		}
+		req.SetStatusCode(status)
+	}}
 	pauses, began := make([]time.Duration, conns), time.Now()
 	var served sync.WaitGroup
 	for i := range pauses {
 		served.Go(func() {
-			c, req := cs.wrap(&played{}), new(fasthttp.RequestCtx)
-			req.Init2(c, nil, true)
-			req.Request.Header.SetContentLength(bodyBytes)
+			req := new(fasthttp.RequestCtx)
+			req.Init2(cs.wrap(&played{}), nil, true)
+			req.Request.SetBodyStream(http.NoBody, length)
 			cs.server.handle(req)
-			c.onStateChange(fasthttp.StateIdle)
+			cs.server.handle(req)
 			pauses[i] = time.Since(began).Round(time.Millisecond)
 		})
 	}
@@ -39,12 +45,13 @@ func TestPause_GrowsWithTheRefusedBytes(t *testing.T) {
 		}{
 			{512, 64 << 10, http.StatusServiceUnavailable, time.Second},
 			{512, 8 << 10, http.StatusServiceUnavailable, time.Second / 8},
-			{3000, 64 << 10, http.StatusServiceUnavailable, 5 * time.Second},
-			{1, 64 << 10, http.StatusServiceUnavailable, 2 * time.Millisecond},
+			{1600, 64 << 10, http.StatusServiceUnavailable, 3 * time.Second},
+			{512, chunkedLength, http.StatusServiceUnavailable, time.Second},
+			{1, 8 << 20, http.StatusServiceUnavailable, 2 * time.Millisecond},
 			{512, 4 << 10, http.StatusServiceUnavailable, 0},
 			{512, 64 << 10, http.StatusOK, 0},
 		} {
-			if got := slices.Max(pausesAfter(cs, c.conns, c.bodyBytes, c.status)); got != c.longest {
+			if got := slices.Max(pausesAfter(t, cs, c.conns, c.bodyBytes, c.status)); got != c.longest {
 				t.Errorf("%+v: the longest pause was %v", c, got)
 			}
 		}
@@ -56,7 +63,7 @@ func TestPause_EndsWhenTheServerStops(t *testing.T) {
 		const stopAfter = 100 * time.Millisecond
 		stopping := make(chan struct{})
 		time.AfterFunc(stopAfter, func() { close(stopping) })
-		if got := slices.Max(pausesAfter(newListener(nil, nil, stopping), 512, 64<<10, http.StatusServiceUnavailable)); got != stopAfter {
+		if got := slices.Max(pausesAfter(t, newListener(nil, nil, stopping), 512, 64<<10, http.StatusServiceUnavailable)); got != stopAfter {
 			t.Errorf("the longest pause was %v, want %v", got, stopAfter)
 		}
 	})

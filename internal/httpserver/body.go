@@ -11,6 +11,9 @@ import (
 // ErrTooLarge means that a body is longer than allowed.
 var ErrTooLarge = errors.New("the body is too large")
 
+// chunkedLength is the Content-Length that fasthttp reports for chunked encoding.
+const chunkedLength = -1
+
 // ReadBody appends the whole body of req to the empty buffer b. It returns ErrTooLarge for a body of more than limit
 // bytes, and ErrNoMemory if the memory budget is exhausted. It keeps waiting as long as the client sends at least
 // minBytesPerSecond.
@@ -23,6 +26,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		return b, nil
 	}
 	c, _ := req.Conn().(*conn)
+	c.pauseAfterRefusal(length)
 	need, final := 512, limit+1
 	if length >= 0 {
 		final = length + 1

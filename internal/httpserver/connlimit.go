@@ -58,12 +58,9 @@ func (cs *listener) evictIdle() bool {
 	return true
 }
 
-// onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, pauses after a refused
-// one, and tracks idle time.
+// onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, and tracks idle time.
 func (c *conn) onStateChange(state fasthttp.ConnState) {
-	c.releaseMemory(state)
-	if state == fasthttp.StateIdle {
-		c.listener.pause(c.refusedBytes)
+	if c.releaseMemory(state); state == fasthttp.StateIdle {
 		c.idleSince.Store(time.Now().UnixNano())
 	} else {
 		c.idleSince.Store(0)
@@ -77,8 +74,8 @@ func (s *Server) handle(req *fasthttp.RequestCtx) {
 		s.ErrorHandler(req, ErrTooManyConns)
 	} else {
 		s.Handler(req)
-		c.refusedBytes = refusedBodyBytes(req)
 	}
+	c.lastRequestRefused = req.Response.StatusCode() == fasthttp.StatusServiceUnavailable
 	if c.overConnLimit || c.listener.keepAliveOff.Load() {
 		req.SetConnectionClose()
 	}

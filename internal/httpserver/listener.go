@@ -19,9 +19,9 @@ const (
 	// lingerTimeout is how long a client that got an early response may keep sending its request. Closing a connection
 	// with unread data resets it, and the client would lose the response.
 	lingerTimeout = 10 * time.Second
-	// bytesPerYield is how much of a refused body is discarded before other goroutines run. Go would otherwise give 10 ms
+	// discardedPartBytes is how much of a refused body is discarded before other goroutines run. Go would otherwise give 10 ms
 	// to each fast sender in turn, and every step of a commit would wait for all of them.
-	bytesPerYield = 64 << 10
+	discardedPartBytes = 64 << 10
 	// acceptRetryDelay is the delay before Accept tries again after running out of file descriptors.
 	acceptRetryDelay = 100 * time.Millisecond
 	// tlsHandshakeRecordType is the first byte that a TLS client sends.
@@ -36,7 +36,7 @@ type listener struct {
 	activeConns    sync.WaitGroup  // counts the connections that the server has not closed yet
 	largeBodyBytes atomic.Int64    // the memory reserved for large bodies
 	smallBodyBytes atomic.Int64    // the memory reserved for small bodies
-	refusedBytes   atomic.Int64    // the size of the refused bodies whose connections are paused
+	pausedBytes    atomic.Int64    // the size of the bodies whose reading is paused
 	keepAliveOff   atomic.Bool     // each response closes its connection
 
 	mu             sync.Mutex
@@ -54,11 +54,11 @@ type conn struct {
 	receivedData               bool        // the client has sent at least one byte
 	sawEOF                     bool        // the client has closed its side of the connection
 	lastFullyReadRequestNumber uint64      // the number of the last request whose body was read completely
+	lastRequestRefused         bool        // the previous response had the status 503
 	clientMayStillBeSending    atomic.Bool // the client may still be sending its last request
 	closeOnce                  sync.Once
 
 	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
-	refusedBytes  int          // the size of the last body, if it was refused and the connection must pause
 	idleSince     atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
 	reservedMemory
 }
@@ -159,14 +159,23 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// lingerAndClose discards incoming data for up to lingerTimeout, and then closes the connection. During shutdown the
+// lingerAndClose discards incoming data for a limited time, and then closes the connection. During shutdown the
 // server may be reading too, so it uses rawConn, which is safe for concurrent reads.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
-	c.listener.pause(smallBodyLimit)
-	for err := c.rawConn.SetReadDeadline(time.Now().Add(lingerTimeout)); err == nil; runtime.Gosched() {
-		_, err = io.CopyN(io.Discard, c.rawConn, bytesPerYield)
+	if c.rawConn.SetReadDeadline(time.Now().Add(maxPause+lingerTimeout)) != nil || !c.discardPart() {
+		return
 	}
+	c.listener.pause(discardedPartBytes)
+	for c.discardPart() {
+		runtime.Gosched()
+	}
+}
+
+// discardPart discards a part of the incoming data, and reports whether more may follow.
+func (c *conn) discardPart() bool {
+	_, err := io.CopyN(io.Discard, c.rawConn, discardedPartBytes)
+	return err == nil
 }
 
 func (c *conn) closeNow() {

@@ -113,7 +113,7 @@ func (s *Server) newFastHTTPServer() *fasthttp.Server {
 
 // requestConfig switches to BodyTimeout once the headers of a request with a body have been read.
 func (s *Server) requestConfig(head *fasthttp.RequestHeader) (c fasthttp.RequestConfig) {
-	if head.ContentLength() > 0 || head.ContentLength() == -1 { // a length of -1 means chunked encoding
+	if head.ContentLength() > 0 || head.ContentLength() == chunkedLength {
 		c.ReadTimeout = s.BodyTimeout
 	}
 	return c
