@@ -42,7 +42,8 @@ func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, err
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
 //
 // If connecting takes over half of the time until deadline, the request would probably time out. dialConn then returns
-// errOverloaded, and leaves the connection to other requests.
+// errOverloaded, and closes the connection. A region soon closes one without a first request, and a write that was sent
+// at that moment would have an unknown outcome.
 func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error) {
 	begun := time.Now()
 	defer func() { time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots }) }()
@@ -58,7 +59,7 @@ func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error)
 		return nil, err
 	}
 	if time.Since(begun) > time.Until(deadline) {
-		u.endRoundTrip(c, true)
+		u.endRoundTrip(c, false)
 		return nil, errOverloaded
 	}
 	return c, nil

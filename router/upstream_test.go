@@ -400,9 +400,8 @@ func TestUpstream_ASlowHandshakeEndsInARefusal(t *testing.T) {
 				t.Errorf("%s got %d requests with %s", name, n, method)
 			}
 		}
-		if n := s.idle("us"); n != 1 {
-			t.Errorf("%d idle connections, want the one that was opened", n)
+		if n := s.idle("us"); n != 0 {
+			t.Errorf("%d connections without a first request are kept", n)
 		}
-		s.servedBy(s.do(method, "/profile/a", body), "us")
 	}
 }
