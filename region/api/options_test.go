@@ -297,3 +297,12 @@ func TestAPI_ChunkedBodies(t *testing.T) {
 		}
 	}
 }
+
+func TestAPI_OverloadIsNotBlamedOnTheDatabase(t *testing.T) {
+	m := fakeregion.New("us")
+	m.SetFaults(fakeregion.Faults{WriteError: region.ErrOverloaded})
+	resp, body := ask(t, serve(t, m), "PUT /profile/a", "1")
+	if want(t, resp, body, 503, "unavailable"); !strings.Contains(body, "The region is overloaded") {
+		t.Errorf("got %s", body)
+	}
+}

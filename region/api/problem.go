@@ -58,6 +58,7 @@ var (
 	problemInternal                = problemType{500, "internal", "The region had an internal error"}
 	problemBusy                    = problemType{503, "busy", "Too many concurrent requests"}
 	problemUnavailable             = problemType{503, "unavailable", "The region's database is not available"}
+	problemOverloaded              = problemType{503, "unavailable", "The region is overloaded"}
 	problemNotLeader               = problemType{503, "unavailable", "The region is not the leader for any handle"}
 	problemNotReady                = problemType{503, "not-ready", "The region is not ready"}
 	problemNotYetWritable          = problemType{503, "unavailable", "The region cannot accept this write yet"} // Avoid the type "not-ready", on which routers fail over to another region.
@@ -132,6 +133,8 @@ func (c *httpCall) problemForError(err error) *problem {
 		return problemOwnerUnavailable.withDetail("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
 	case errors.Is(err, handles.ErrNotOwner):
 		return problemNotHandleOwner.withDetail("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
+	case errors.Is(err, region.ErrOverloaded):
+		return problemOverloaded.withDetail("Nothing was written: too many writes are waiting for the database. Try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return problemUnavailable.withDetail("Nothing was written: try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrBatchTooLarge):
