@@ -128,7 +128,7 @@ func (b *batchRequest) commitFirstChunk() error {
 
 // commitChunk commits the parsed lines of a batch that has begun, and encodes their results.
 func (b *batchRequest) commitChunk() {
-	if b.batch.Refusal == nil {
+	if b.batch.Refusal == nil && !b.api.writes.batchesEnded.Load() {
 		if b.batch.Refusal = b.acquireCommitSlot(); b.batch.Refusal == nil {
 			defer b.releaseCommitSlot()
 		}

@@ -28,19 +28,20 @@ func (s slowChunks) DoAll(ctx context.Context, ws []region.Write) ([]region.Resu
 }
 
 func TestAPI_AShutdownEndsBatchesAfterItsGrace(t *testing.T) {
-	const lines = 20_000
+	const lines = 10_000
 	for name, c := range map[string]struct {
-		grace                 time.Duration
-		hasPeers, wantRefusal bool
+		grace                        time.Duration
+		hasPeers, fails, wantRefusal bool
 	}{
 		"alone, in time":       {},
 		"alone, too long":      {grace: time.Millisecond, wantRefusal: true},
+		"after a failure":      {fails: true, wantRefusal: true},
 		"with peers, in time":  {hasPeers: true},
 		"with peers, too long": {grace: time.Millisecond, hasPeers: true, wantRefusal: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			body, stored := batchDuringShutdown(t, lines, c.grace, c.hasPeers)
+			body, stored := batchDuringShutdown(t, lines, c.grace, c.hasPeers, c.fails)
 			written, refused := strings.Count(body, `"status":200`), strings.Count(body, "/problems/not-ready")
 			if written+refused != lines || stored != strconv.Itoa(written) || (refused > 0) != c.wantRefusal {
 				t.Errorf("of %d lines, %d have 200 and %d are refused; the counter is %s", lines, written, refused, stored)
@@ -51,11 +52,14 @@ func TestAPI_AShutdownEndsBatchesAfterItsGrace(t *testing.T) {
 
 // batchDuringShutdown sends a batch of increments, and stops the API during its first chunk, in the order of a region with
 // or without peers. It returns the response and the counter's value.
-func batchDuringShutdown(t *testing.T, lines int, grace time.Duration, hasPeers bool) (body, stored string) {
+func batchDuringShutdown(t *testing.T, lines int, grace time.Duration, hasPeers, fails bool) (body, stored string) {
 	signal, stop := context.WithCancel(t.Context())
 	defer stop()
 	serving, cancel := httpserver.WithShutdownDelay(signal, 0)
 	defer cancel()
+	if fails {
+		serving = signal // The context ends without a graceful shutdown.
+	}
 	m, begun := fakeregion.New("us"), make(chan struct{})
 	a := build(t, m, api.Config{BatchShutdownGrace: grace}, func(p *api.Backends) {
 		p.Writer = slowChunks{m, sync.OnceFunc(func() { close(begun) })}

@@ -22,7 +22,13 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 	defer end()
 	defer a.dropAllTransfers()
 	a.deadlines, a.servingCtx = newDeadlineCache(calls), ctx
-	defer context.AfterFunc(ctx, a.endBatchesAfterGrace)()
+	defer context.AfterFunc(ctx, func() {
+		if httpserver.ShuttingDown(ctx) {
+			a.endBatchesAfterGrace()
+		} else {
+			a.writes.batchesEnded.Store(true) // The region has failed, and waits only for shutdownDrainTimeout.
+		}
+	})()
 	server := httpserver.Server{
 		Handler: a.ServeRequest, ErrorHandler: a.rejectUnreadable, WrapConn: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
 		HeaderTimeout: a.cfg.HeaderTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
