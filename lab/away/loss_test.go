@@ -94,7 +94,7 @@ func TestSequence_LosesItsLastWrites(t *testing.T) {
 	}
 }
 
-func TestLoss_GivesTheLedgerEveryClassByLoad(t *testing.T) {
+func TestLoss_GivesTheLedgerEveryClassOfAllLoads(t *testing.T) {
 	f := losses()
 	f.Rounds = append(f.Rounds, DataLossRound{LocalOnly: true}, DataLossRound{LocalOnly: true})
 	for _, k := range allWriteKinds() {
@@ -106,7 +106,7 @@ func TestLoss_GivesTheLedgerEveryClassByLoad(t *testing.T) {
 	}
 	r := buildDataLossReport([]*DataLossResult{f})
 	r.Name = "loss"
-	if page := string(report.RenderLedger(r)); strings.Count(page, "[0 of 2]") != 9 || strings.Count(page, "[1 of 7, 14.6 ms]") != 5 {
-		t.Errorf("want five figures of the local-only load and nine of the mixed load in\n%s", page)
+	if page := string(report.RenderLedger(r)); strings.Count(page, "[0 of 2]") != 9 || strings.Count(page, "[1 of 9, 14.6 ms]") != 5 {
+		t.Errorf("want five sums of both loads, and nine figures of the mixed load alone, in\n%s", page)
 	}
 }
