@@ -61,6 +61,13 @@ type OwnershipRound struct {
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
 const delayBeforeOwnerFault, ownerDowntime = time.Second, 6 * time.Second
 
+// ownerOutage returns the outage of a round. Each time that a fault recurs, it goes to the next region.
+func ownerOutage(round int, regions []string) Outage {
+	faults := faultNames()
+	fault, recurrence := round%len(faults), round/len(faults)
+	return Outage{Fault: faults[fault], Region: regions[(fault+recurrence)%len(regions)], FaultDelay: delayBeforeOwnerFault, Downtime: ownerDowntime}
+}
+
 func measureOwnerFailover(ctx context.Context, w *experiment.World) (_ *report.Record, err error) {
 	f := &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.NewLoadConfig("ownership", "handle=9,counter=1") // the history checker needs counter writes to find out how much of a destroyed region's log survived
@@ -69,8 +76,8 @@ func measureOwnerFailover(ctx context.Context, w *experiment.World) (_ *report.R
 		bar := progress.Start(w.Out(), "outages", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
-			home := w.Topology.RegionNames()[i%len(w.Topology.Regions)]
-			f.Rounds[i].Outage = Outage{Fault: faultNames()[i%len(faultNames())], Region: home, FaultDelay: delayBeforeOwnerFault, Downtime: ownerDowntime}
+			f.Rounds[i].Outage = ownerOutage(i, w.Topology.RegionNames())
+			home := f.Rounds[i].Region
 			w.RegionsLosingDisks[home] = w.RegionsLosingDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitHandleOwners(ctx, home); err != nil {
 				return err

@@ -46,3 +46,16 @@ func TestOwnership_Claims(t *testing.T) {
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
 	reporttest.WantAllClaimsFailed(t, buildOwnershipReport(&OwnershipResult{HistoryCheck: &experiment.HistoryCheckResult{StateDifference: "?"}}))
 }
+
+func TestOwnerOutage_EveryRegionGetsEveryFault(t *testing.T) {
+	for _, regions := range [][]string{{"us", "eu"}, {"us", "eu", "ap"}} {
+		pairs, want := map[[2]string]bool{}, len(regions)*len(faultNames())
+		for round := range want {
+			o := ownerOutage(round, regions)
+			pairs[[2]string{o.Region, o.Fault}] = true
+		}
+		if len(pairs) != want {
+			t.Errorf("%d rounds had only the outages %v", want, pairs)
+		}
+	}
+}
