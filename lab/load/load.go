@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -103,7 +105,7 @@ func (l Load) DescribeRate() string {
 }
 
 // SendBatches sends n writes to a region in batches of the given size, and calls onBatch with the size of each. It fails
-// if a write is refused. writeJSON returns the i-th write.
+// if single lines are refused. writeJSON returns the i-th write.
 func SendBatches(ctx context.Context, to *client.Client, n, size int, writeJSON func(i int) string, onBatch func(writes int)) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte
@@ -111,7 +113,7 @@ func SendBatches(ctx context.Context, to *client.Client, n, size int, writeJSON 
 		for i := range lines {
 			body = append(append(body, writeJSON(from+i)...), '\n')
 		}
-		a, err := to.Call(request.Batch(body))
+		a, err := sendBatch(ctx, to, body)
 		if err != nil {
 			return fmt.Errorf("write a batch: %w", err)
 		}
@@ -121,4 +123,15 @@ func SendBatches(ctx context.Context, to *client.Client, n, size int, writeJSON 
 		onBatch(lines)
 	}
 	return ctx.Err()
+}
+
+// sendBatch sends a batch up to ten times while the region refuses it as a whole, in which case nothing was written.
+func sendBatch(ctx context.Context, to *client.Client, body []byte) (request.Response, error) {
+	for attempt := 1; ; attempt++ {
+		response, err := to.Call(request.Batch(body))
+		problem, ok := errors.AsType[*request.Problem](err)
+		if !ok || problem.Status != http.StatusServiceUnavailable || attempt == 10 || !poll.Sleep(ctx, time.Second) {
+			return response, err
+		}
+	}
 }
