@@ -143,7 +143,7 @@ tasks:
   picture:soak:
     desc: 'Run the soak with the flags after --, and write docs/images/console-soak.png'
     deps: [build]
-    cmds: ['dashboards/console/browser/soak {{.CLI_ARGS | default "-users 2500000"}}']
+    cmds: ['dashboards/console/browser/soak {{.CLI_ARGS | default "-users 2500000 -connections 512"}}']
 
   loss:
     cmds: [task: 'exp:loss']

@@ -52,7 +52,7 @@ func Experiments() experiment.Suite {
 		pglogical.Experiment().Renewing(renewal{FullFlags: "-duration 4s -search 3s"}),
 		pglogical.Experiment().Renewing(renewal{Record: "everyday", Flags: "-everyday", Duration: 6 * time.Minute}),
 		soak.Experiment().Renewing(renewal{Record: "soak-12000", Flags: "-name soak-12000", FullFlags: "-rate 12000", Duration: 31 * time.Minute}),
-		soak.Experiment().Renewing(renewal{FullFlags: "-users 2500000", Duration: 65 * time.Minute}),
+		soak.Experiment().Renewing(renewal{FullFlags: "-users 2500000 -connections 512", Duration: 65 * time.Minute}),
 	}
 }
 

@@ -34,6 +34,7 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 			"to keys of its own, in an open loop. The probes of lag wait for version vectors, so the regions ship each entry at once. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
 		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t), loadLatencyTable(f), periodsTable(f.Course)}, Charts: charts(t, f.Course), RawData: f,
 	}
+	r.Description += fmt.Sprintf(" wrk writes on up to %d connections to each region, with one request on each, so slow responses can lower its rate.", t.Load.Connections)
 	load.AssertAllAcknowledged(r, t)
 	if t.Load.Rate > 0 {
 		load.AssertRateAchieved(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")

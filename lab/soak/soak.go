@@ -36,7 +36,7 @@ all 2 s after the load; a region takes no more than -memory; their digests are e
 Writes must be visible elsewhere within 1 s (p50) and 3 s (p99), during the import too.
 With -users, every read must find its record, and the import and the expiries complete.
 
-For example: pangea exp soak -users 2500000, or pangea exp soak -rate 12000 -name soak-12000`
+For example: pangea exp soak -users 2500000 -connections 512, or pangea exp soak -rate 12000 -name soak-12000`
 
 const defaultRateWithUsers = 3000
 
