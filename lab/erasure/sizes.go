@@ -42,8 +42,8 @@ func (f *logDiskUsage) peak() logSizeSample {
 
 func logSizesTable(longRetention, shortRetention *logDiskUsage) report.Table {
 	table := report.Table{
-		Caption: "Disk space of the logs in the region that uses most, at the achieved rate. The tables are outbox and inbox, with their indexes. " +
-			"A deleted entry keeps its disk space there until autovacuum has run.",
+		Caption: "Disk space of the logs in the region that uses most, at the achieved rate. The tables are the partitions of entry, with their indexes. " +
+			"A deleted entry keeps its disk space until its partition is dropped or vacuumed.",
 		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
 	}
 	add := func(f *logDiskUsage, when string, s logSizeSample) {

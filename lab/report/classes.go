@@ -19,7 +19,7 @@ func dataClassDescriptions() []dataClassDescription {
 			"usually has one author, so conflicts are rare, and `/conflicts` keeps the lost write.",
 		},
 		{
-			region.Prefs, "last writer wins, per field", "one write to the same field, nothing of different fields",
+			region.Prefs, "last writer wins, per field", "one write to the same field. With different fields",
 			"lets two devices change different settings, of which a profile would lose one.",
 		},
 		{
