@@ -170,7 +170,7 @@ func (n *Node) openAPI() (err error) {
 	})
 	stock := escrow.New(escrow.Dependencies{Reader: n.store, Positions: trackerAdapter{n.tracker}, CallRegion: n.handles.CallRegion}, n.registry)
 	n.api = api.New(api.Config{
-		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnStreamGap: n.shipper.CheckEntry,
+		Region: n.cfg.Region, Topology: n.topologyWithAllPins, Trust: n.trust, OnStreamGap: n.shipper.CheckEntry, RefuseBatches: n.writer.RefuseBatches,
 		Registerer: n.registry, Gatherer: n.registry, DrainFile: n.cfg.DrainFile, Logger: n.cfg.Logger,
 	}, api.Backends{
 		Writer: n.writer, Reader: n.store, Indexes: n.store, Positions: trackerAdapter{n.tracker}, Handles: n.handles, Audit: n.store, ReadLog: n.readLog, Feed: n.feed,

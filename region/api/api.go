@@ -61,6 +61,8 @@ type Config struct {
 	// BatchShutdownGrace is how long batches may continue once a shutdown waits for them. It must be shorter than that
 	// wait. Defaults to 8s.
 	BatchShutdownGrace time.Duration
+	// RefuseBatches, if set, is called when batches must end. It makes the writer refuse the rest of the chunks in progress.
+	RefuseBatches func()
 	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
 	MaxConcurrentBatches int
 	// OnStreamGap, if set, is called when a peer reports that log entry seq is missing from this region's replication stream.

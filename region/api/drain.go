@@ -62,7 +62,14 @@ func (a *API) StopWrites(ctx context.Context) error {
 // endBatchesAfterGrace makes batches refuse their remaining lines after Config.BatchShutdownGrace. Their clients thus
 // learn which lines were written, and the peers can receive all of those, before the region stops.
 func (a *API) endBatchesAfterGrace() {
-	time.AfterFunc(a.cfg.BatchShutdownGrace, func() { a.writes.batchesEnded.Store(true) })
+	time.AfterFunc(a.cfg.BatchShutdownGrace, a.endBatches)
+}
+
+func (a *API) endBatches() {
+	a.writes.batchesEnded.Store(true)
+	if a.cfg.RefuseBatches != nil {
+		a.cfg.RefuseBatches()
+	}
 }
 
 // admitWrite counts the call as a write in progress until it finishes, or refuses it after StopWrites.
@@ -82,6 +89,6 @@ func (c *httpCall) refuseAsStopping() error {
 	return errShuttingDown()
 }
 
-func errShuttingDown() error {
+func errShuttingDown() *problem {
 	return problemNotReady.withDetail("Try another region: this one is shutting down.")
 }

@@ -135,6 +135,8 @@ func (c *httpCall) problemForError(err error) *problem {
 		return problemNotHandleOwner.withDetail("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
 	case errors.Is(err, region.ErrOverloaded):
 		return problemOverloaded.withDetail("Nothing was written: too many writes are waiting for the database. Try again in a second, here or in another region.")
+	case errors.Is(err, region.ErrUnavailable) && c.api.writes.batchesEnded.Load():
+		return errShuttingDown()
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return problemUnavailable.withDetail("Nothing was written: try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrBatchTooLarge):

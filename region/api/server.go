@@ -26,7 +26,7 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 		if httpserver.ShuttingDown(ctx) {
 			a.endBatchesAfterGrace()
 		} else {
-			a.writes.batchesEnded.Store(true) // The region has failed, and waits only for shutdownDrainTimeout.
+			a.endBatches() // The region has failed, and waits only for shutdownDrainTimeout.
 		}
 	})()
 	server := httpserver.Server{

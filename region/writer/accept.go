@@ -38,6 +38,13 @@ func (w *Writer) DoInBackground(ctx context.Context, ws []region.Write) ([]regio
 	return w.do(ctx, schedule.Garbage, ws)
 }
 
+// RefuseBatches makes each further step of the writer fail the queued writes of large batches with region.ErrUnavailable.
+// A slice that has begun still completes, so every write has a known outcome.
+func (w *Writer) RefuseBatches() {
+	w.refusesBatches.Store(true)
+	w.queues.wakeWriter()
+}
+
 // kindOf returns the queue for a client's writes. Handles never wait behind batches, because their leases and
 // reservations are short.
 func kindOf(ws []region.Write) schedule.Kind {

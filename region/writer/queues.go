@@ -193,15 +193,20 @@ func (q *queues) setOpen(open bool) {
 
 // refuseWrites fails all queued writes. It also fails the queued tasks if the queues are closed.
 func (q *queues) refuseWrites() {
+	for kind := range schedule.NumKinds {
+		q.refuseWritesOf(kind)
+	}
+}
+
+// refuseWritesOf is like refuseWrites for one queue. Only the writer's goroutine may call it.
+func (q *queues) refuseWritesOf(kind schedule.Kind) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for kind := range q.waiting {
-		q.waiting[kind] = slices.DeleteFunc(q.waiting[kind], func(r *request) bool {
-			refused := r.task == nil || !q.open
-			if refused {
-				r.failRemaining(region.ErrUnavailable)
-			}
-			return refused
-		})
-	}
+	q.waiting[kind] = slices.DeleteFunc(q.waiting[kind], func(r *request) bool {
+		refused := r.task == nil || !q.open
+		if refused {
+			r.failRemaining(region.ErrUnavailable)
+		}
+		return refused
+	})
 }

@@ -18,6 +18,9 @@ func (w *Writer) step(ctx context.Context) error {
 	if !w.acceptsDeliveries {
 		w.refuseDeliveries()
 	}
+	if w.refusesBatches.Load() {
+		w.queues.refuseWritesOf(schedule.Batches)
+	}
 	w.detectProcessPause()
 	select {
 	case j := <-w.snapshotInstalls:

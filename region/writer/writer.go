@@ -32,6 +32,7 @@ type Writer struct {
 	windows          [schedule.NumKinds]window
 	spilledLogs      sync.Map    // the logs whose latest entry is only in the inbox, so that a prefetch would come too early
 	prefetchEnded    atomic.Bool // whether entries from the inbox have become ready since the last step
+	refusesBatches   atomic.Bool // whether RefuseBatches was called
 	deliveries       chan *delivery
 	snapshotInstalls chan *installRequest
 	committedEntries chan region.EncodedEntry

@@ -56,6 +56,7 @@ type World struct {
 }
 
 type runningRegion struct {
+	node            *node.Node
 	stop            context.CancelFunc
 	done            chan error
 	topologyReloads chan *topology.Topology
@@ -166,9 +167,14 @@ func (w *World) StartWithoutWaiting(t testing.TB, name string) {
 		t.Fatalf("start %s: %v", name, err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	r := &runningRegion{stop: cancel, done: make(chan error, 1), topologyReloads: changes}
+	r := &runningRegion{node: n, stop: cancel, done: make(chan error, 1), topologyReloads: changes}
 	go func() { r.done <- n.Run(ctx) }()
 	w.runningRegions[name] = r
+}
+
+// HandOverWrites takes the step of a graceful shutdown that precedes Stop.
+func (w *World) HandOverWrites(t testing.TB, name string) {
+	w.runningRegions[name].node.HandOverWrites(t.Context())
 }
 
 // Stop stops a region and waits until it has exited.
