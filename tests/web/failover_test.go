@@ -79,7 +79,7 @@ func TestFailover_AsUsersSeeIt(t *testing.T) {
 			}
 			var loads []*load
 			for _, framework := range []string{"django", "express"} {
-				loads = append(loads, newLoad(t, startSite(t, w, framework, "us", "eu", "ap")))
+				loads = append(loads, newLoad(t, startSite(t, w, guideWithFastHashes(t), framework, "us", "eu", "ap")))
 			}
 			window := f.runUnderLoad(w, loads)
 			for _, l := range loads {

@@ -12,7 +12,7 @@ func TestGuide_RecipesWork(t *testing.T) {
 	w := startWorld(t)
 	for _, framework := range []string{"django", "express"} {
 		t.Run(framework, func(t *testing.T) {
-			us, ap := startSite(t, w, framework, "us", "eu", "ap"), startSite(t, w, framework, "ap", "us", "eu")
+			us, ap := startSite(t, w, guideFiles(t), framework, "us", "eu", "ap"), startSite(t, w, guideFiles(t), framework, "ap", "us", "eu")
 			checkAccounts(t, us, ap)
 			checkRateLimit(t, us)
 			if framework == "django" {

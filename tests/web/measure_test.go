@@ -58,7 +58,7 @@ func findStalls(waits []period) (stalls []period) {
 	return stalls
 }
 
-// usualLogIn returns the time of the slowest log-in before the window. Most of it is the password's hash.
+// usualLogIn returns the time of the slowest log-in before the window.
 func (l *load) usualLogIn(window period) (usual time.Duration) {
 	for _, p := range l.logIns {
 		if p.end.Before(window.start) {

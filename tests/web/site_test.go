@@ -36,6 +36,19 @@ func guideFiles(t *testing.T) map[string]string {
 	return files
 }
 
+// guideWithFastHashes returns the files of the guide with trivial password hashes. The real ones take seconds on a busy
+// processor, which would hide the time that a log-in waits for the regions.
+func guideWithFastHashes(t *testing.T) map[string]string {
+	const settings, server, cost = "mysite/settings.py", "site.mjs", "{ p: 5 }"
+	files := guideFiles(t)
+	if files[settings] == "" || !strings.Contains(files[server], cost) {
+		t.Fatalf("docs/web.md has no %s, or no %s in %s", settings, cost, server)
+	}
+	files[settings] += `PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]`
+	files[server] = strings.Replace(files[server], cost, "{ N: 16 }", 1)
+	return files
+}
+
 // guideIndexes returns the indexes of the guide as JSON.
 func guideIndexes(t *testing.T) string {
 	var topology struct{ Indexes map[string]any }
@@ -46,9 +59,9 @@ func guideIndexes(t *testing.T) string {
 }
 
 // installGuide returns a new folder with the files of the guide, and the Node packages that they import.
-func installGuide(t *testing.T, checkout string) string {
+func installGuide(t *testing.T, checkout string, files map[string]string) string {
 	dir := t.TempDir()
-	for name, text := range guideFiles(t) {
+	for name, text := range files {
 		must(t, os.MkdirAll(filepath.Join(dir, filepath.Dir(name)), 0o755))
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 	}
@@ -65,7 +78,7 @@ type site struct {
 }
 
 // startSite runs the guide's script for a framework, with the given regions as its addresses.
-func startSite(t *testing.T, w world, framework string, regions ...string) site {
+func startSite(t *testing.T, w world, files map[string]string, framework string, regions ...string) site {
 	checkout, err := filepath.Abs("../..")
 	must(t, err)
 	var addresses []string
@@ -76,7 +89,7 @@ func startSite(t *testing.T, w world, framework string, regions ...string) site 
 	_, port, _ := net.SplitHostPort(address)
 
 	cmd := exec.Command("sh", framework+".sh")
-	cmd.Dir, cmd.Stdout, cmd.Stderr = installGuide(t, checkout), t.Output(), t.Output()
+	cmd.Dir, cmd.Stdout, cmd.Stderr = installGuide(t, checkout, files), t.Output(), t.Output()
 	cmd.Env = []string{
 		"PANGEA_ADDRESSES=" + strings.Join(addresses, ","), "PORT=" + port, "SECRET_KEY=test", "HOME=" + cmd.Dir,
 		"PATH=" + checkout + "/clients/python/.venv/bin:" + os.Getenv("PATH"), "PYTHONPATH=" + checkout + "/clients/python/src",
