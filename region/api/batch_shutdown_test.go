@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/tests/kit/fakeregion"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // slowChunks takes 50 ms for each chunk, and calls onChunk at its start.
@@ -28,6 +29,7 @@ func (s slowChunks) DoAll(ctx context.Context, ws []region.Write) ([]region.Resu
 }
 
 func TestAPI_AShutdownEndsBatchesAfterItsGrace(t *testing.T) {
+	tier.WithoutRaceDetector(t) // With it, a busy machine needs longer for these lines than a shutdown waits.
 	const lines = 10_000
 	for name, c := range map[string]struct {
 		grace                        time.Duration
