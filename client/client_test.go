@@ -137,7 +137,7 @@ func TestClient_RepeatsWhatMayBeRepeated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			first, second := serve(t, c.first...), serve(t, c.second...)
-			s := session(t, first.URL, second.URL)
+			s := sessionWithTimeout(t, 3*time.Second, first.URL, second.URL)
 			if _, err := s.Counter(t.Context(), "a"); err != nil {
 				t.Fatal(err)
 			}
@@ -191,7 +191,7 @@ func TestOnce_IsRepeatedWhereItMayHaveHappened(t *testing.T) {
 func TestSession_SaysThatItIsAheadOfAll(t *testing.T) {
 	tier.Full(t)
 	t.Parallel()
-	s := session(t, serve(t, behind).URL, "http://127.0.0.1:1")
+	s := sessionWithTimeout(t, 3*time.Second, serve(t, behind).URL, "http://127.0.0.1:1")
 	if _, err := s.Counter(t.Context(), "a"); !errors.Is(err, client.ErrBehind) {
 		t.Errorf("got %v, want ErrBehind", err)
 	}
@@ -247,7 +247,13 @@ func TestClient_ReadsFromARespondingRegion(t *testing.T) {
 
 func session(t testing.TB, addresses ...string) *client.Session {
 	t.Helper()
-	c, err := client.New(client.Config{Addresses: addresses, Timeout: 3 * time.Second})
+	return sessionWithTimeout(t, regiontest.Timeout, addresses...)
+}
+
+// sessionWithTimeout is for tests in which a call must time out.
+func sessionWithTimeout(t testing.TB, timeout time.Duration, addresses ...string) *client.Session {
+	t.Helper()
+	c, err := client.New(client.Config{Addresses: addresses, Timeout: timeout})
 	if err != nil {
 		t.Fatal(err)
 	}

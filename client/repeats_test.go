@@ -56,7 +56,7 @@ func TestAtomic_ReportsNoMoreThanItKnows(t *testing.T) {
 			t.Parallel()
 			first, _ := script(t, "4", c.first...)
 			second, _ := script(t, "4", c.second...)
-			s := session(t, first, second)
+			s := sessionWithTimeout(t, 3*time.Second, first, second)
 			_, err := s.Atomic(t.Context(), order("a"), client.With(c.ack))
 			if c.is == context.DeadlineExceeded && errors.Is(err, client.ErrUnknown) { // the time ran out during an attempt, not between two
 				_, err = s.Atomic(t.Context(), order("a"), client.With(c.ack))
