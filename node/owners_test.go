@@ -50,7 +50,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 				for _, at := range w.RegionNames() {
 					knowsWhose(t, w, at, moved[0])
 				}
-				if a := w.Do(t, "us", "PUT", moved[i+1], `{"claimant":"user:1"}`); a.Status != 201 {
+				if a := claimUntilKnown(t, w, "us", moved[i+1], "user:1"); a.Status/100 != 2 {
 					t.Errorf("with %s restarted, us responds with %d %s", name, a.Status, a.Body)
 				}
 			}
@@ -63,6 +63,19 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 			w.OK(t, "us", "PUT", moved[4], `{"claimant":"user:2"}`)
 		})
 	}
+}
+
+// claimUntilKnown repeats a claim while its outcome is unknown, as it can be if the owner changes while the claim is
+// forwarded. If an earlier attempt took effect, the status is 200.
+func claimUntilKnown(t *testing.T, w *regiontest.World, at, path, claimant string) (response regiontest.Response) {
+	t.Helper()
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if response = w.Do(t, at, "PUT", path, `{"claimant":"`+claimant+`"}`); response.Status == 504 {
+			return response.Body
+		}
+		return ""
+	})
+	return response
 }
 
 // waitAgreed waits until the regions have agreed on who owns which handles, and each owns its own.

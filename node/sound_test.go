@@ -76,7 +76,7 @@ func waitLeads(t *testing.T, w *regiontest.World, name string) {
 func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		switch a := w.Do(t, at, "PUT", handle, `{"claimant":"user:2"}`); a.Status {
+		switch a := claimUntilKnown(t, w, at, handle, "user:2"); a.Status {
 		case 409:
 			return ""
 		case 503:
