@@ -3,6 +3,7 @@ package shipper_test
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/shipper"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 // unreadableOutbox fails or hangs in one of its methods while it is down.
@@ -72,6 +74,50 @@ func TestShipper_PublishesFromMemoryUpToAMissedCommit(t *testing.T) {
 			}
 			if away.hangs && value(t, s.reg, "pangea_shipper_errors_total") > 0 {
 				t.Error("a slow read has caused an error")
+			}
+		})
+	}
+}
+
+// Entries are published while a check waits for the outbox, and the oldest ones are deleted meanwhile.
+func TestShipper_DeletionsDuringACheckAreNoDefect(t *testing.T) {
+	tier.WithoutRaceDetector(t)
+	t.Parallel()
+	for name, c := range map[string]struct {
+		entriesBefore, valueBytes int
+		firstRetained             uint64
+	}{
+		"a full stream evicts":               {10, 500 << 10, 6}, // The log grows to 71 MiB, of which the stream keeps 64.
+		"retention passes an empty stream":   {0, 1, 100},
+		"retention passes the stream's tail": {10, 1, 151},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
+			o.salt = strings.Repeat("x", c.valueBytes)
+			o.commit(5)
+			o.trim(6)
+			o.want(6)
+			check(t, l.Recreate(t.Context(), 6))
+			o.commit(c.entriesBefore)
+			slow := &unreadableOutbox{Outbox: o, inBounds: true, hangs: true}
+			s := start(t, slow, l, us)
+			awaitStream(t, l, o, 6, o.head())
+			slow.down.Store(true)
+			s.CheckEntry(0)
+			eventually(t, "a read of the outbox", slow.wasHit.Load)
+			for o.head() < 150 {
+				for _, r := range o.commit(min(20, 150-int(o.head()))) {
+					s.commits <- r
+				}
+				awaitStream(t, l, o, o.head(), o.head())
+			}
+			o.commit(1) // Only the outbox has this entry, so it is published after the check.
+			o.trim(c.firstRetained)
+			slow.down.Store(false)
+			awaitStream(t, l, o, 151, 151)
+			s.stop()
+			if tail, err := l.Tail(t.Context()); err != nil || tail.FirstSeq <= 6 || strings.Contains(s.log.String(), "rebuilding") {
+				t.Errorf("the stream begins with entry %d (%v), want a later one than 6, and no rebuild:\n%s", tail.FirstSeq, err, s.log)
 			}
 		})
 	}

@@ -35,6 +35,12 @@ func (s *Shipper) checkAndRepairStream(ctx context.Context, suspectSeq uint64) (
 	if err != nil {
 		return 0, err
 	}
+	// If entries were published during the check, a full stream or retention may have deleted those that tail describes.
+	// A second check, during which nothing is published, must confirm the defect.
+	if f != nil && s.nextSeq > nextSeqAtTail {
+		s.streamVerified = false
+		return s.checkAndRepairStream(ctx, suspectSeq)
+	}
 	// After its disk was full, JetStream looks healthy but never accepts another entry, even once space is freed. Wait
 	// for a second failure, because a single one may be a timeout on a busy machine.
 	if f == nil && s.failedPublishSeq == tail.NextSeq && s.publishFailures > 1 {
