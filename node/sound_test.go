@@ -76,10 +76,10 @@ func waitLeads(t *testing.T, w *regiontest.World, name string) {
 func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		switch a := claimUntilKnown(t, w, at, handle, "user:2"); a.Status {
+		switch a := w.Do(t, at, "PUT", handle, `{"claimant":"user:2"}`); a.Status {
 		case 409:
 			return ""
-		case 503:
+		case 503, 504: // If a claim with 504 took effect, the next one gets 200.
 			return a.Body
 		default:
 			t.Fatalf("%s responds with %d %s", at, a.Status, a.Body)
