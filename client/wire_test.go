@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/pangea-db/pangea/tests/kit/regiontest"
 )
 
 // mishap is what a wire does to an atomic batch.
@@ -86,18 +88,35 @@ func forwardResponses(near, far net.Conn, had *atomic.Int32) {
 	}
 }
 
-// deliver gives the region the request that is late, and returns the status of its response.
-func (w *wire) deliver(t *testing.T) string {
+// deliver gives the region the request that is late, and returns the status of its response. A busy region may respond
+// with 503, which has no effect, so the request is then delivered again.
+func (w *wire) deliver(t *testing.T) (status string) {
+	t.Helper()
+	request := <-w.late
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		response := w.send(t, request)
+		if status = strings.Fields(response)[1]; status == "503" {
+			t.Log(response)
+			return response
+		}
+		return ""
+	})
+	return status
+}
+
+// send sends a request on a new connection, and returns the beginning of the response.
+func (w *wire) send(t *testing.T, request []byte) string {
 	t.Helper()
 	far, err := net.Dial("tcp", w.to)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer far.Close()
-	_, _ = far.Write(<-w.late)
-	head := make([]byte, len("HTTP/1.1 200"))
-	if _, err := io.ReadFull(far, head); err != nil {
+	_, _ = far.Write(request)
+	response := make([]byte, 4<<10)
+	n, err := io.ReadAtLeast(far, response, len("HTTP/1.1 200"))
+	if err != nil {
 		t.Fatal(err)
 	}
-	return string(head[len("HTTP/1.1 "):])
+	return string(response[:n])
 }
