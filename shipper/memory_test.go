@@ -153,9 +153,8 @@ func TestShipper_RepairsTheStreamWhileEveryReadFindsNewEntries(t *testing.T) {
 				return err == nil && !tail.Refilling && tail.FirstSeq == 1 && tail.LastEntry.Seq > 20
 			}
 			eventually(t, "peers can read the stream", isComplete)
-			if err := l.Recreate(t.Context(), 1_000_000); err != nil {
-				t.Fatal(err)
-			}
+			// Recreate fails if the shipper rebuilds the stream between its deletion and its creation.
+			eventually(t, "the stream is replaced", func() bool { return l.Recreate(t.Context(), 1_000_000) == nil })
 			eventually(t, "the stream is rebuilt", isComplete)
 		})
 	}
