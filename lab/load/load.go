@@ -28,6 +28,8 @@ type Load struct {
 
 	ValueBytes int `json:"value_bytes,omitempty"` // size of a profile value; 0 writes a number of up to nine digits
 	KeyCount   int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects DefaultKeyCount
+
+	UniformKeys bool `json:"uniform_keys,omitempty"` // whether all keys are equally likely, instead of following Zipf's law
 }
 
 // The values of Load.Operation.
@@ -94,6 +96,14 @@ func FromFlags(ctx context.Context, l *experiment.Lab) (Load, error) {
 func (l Load) WithRate(rate float64, duration time.Duration) Load {
 	l.Rate, l.Duration = rate, duration
 	return l
+}
+
+// exponent returns the Zipf exponent of the keys, which is 0 for uniform keys.
+func (l Load) exponent() float64 {
+	if l.UniformKeys {
+		return 0
+	}
+	return ZipfExponent
 }
 
 // DescribeRate formats the rate for messages.

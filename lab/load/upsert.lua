@@ -32,9 +32,10 @@ function init(args)
 end
 
 -- pgbench's random_zipfian for exponents above 1: rejection after Devroye, Non-Uniform
--- Random Variate Generation, 1986, page 551.
+-- Random Variate Generation, 1986, page 551. With the exponent 0, all keys are equally likely.
 local function zipf()
   local random, pow, floor = math.random, math.pow, math.floor
+  if exponent == 0 then return string.format("%d", random(keys)) end
   local s = exponent - 1
   local b = pow(2, s)
   while true do

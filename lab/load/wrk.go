@@ -70,7 +70,7 @@ func (l Load) wrkArguments(i int, to []topology.Region, script string) []string 
 		"--threads", "1", "--connections", strconv.Itoa(connections),
 		"--duration", strconv.Itoa(int(l.Duration.Seconds())) + "s", "--timeout", "10s",
 		"--script", script, "http://" + to[i].HTTP, "--",
-		l.Operation, strconv.Itoa(l.RowsPerRequest), strconv.Itoa(l.ValueBytes), strconv.Itoa(cmp.Or(l.KeyCount, DefaultKeyCount)), fmt.Sprint(ZipfExponent),
+		l.Operation, strconv.Itoa(l.RowsPerRequest), strconv.Itoa(l.ValueBytes), strconv.Itoa(cmp.Or(l.KeyCount, DefaultKeyCount)), fmt.Sprint(l.exponent()),
 		strconv.Itoa(l.Seed*len(to) + i), strconv.FormatFloat(requests, 'f', -1, 64), strconv.Itoa(connections),
 	}
 }

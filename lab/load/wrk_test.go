@@ -135,6 +135,23 @@ func TestLoad_KeysFollowZipf(t *testing.T) {
 	}
 }
 
+// Of ten uniform keys, the first gets a tenth of the writes. By Zipf's law it would get over a third.
+func TestLoad_KeysCanBeUniform(t *testing.T) {
+	var first, all atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if all.Add(1); r.URL.Path == "/profile/1" {
+			first.Add(1)
+		}
+	}))
+	defer server.Close()
+	for seed := 1; seed <= 30 && all.Load() < 1000; seed++ {
+		send(t, load.Load{UniformKeys: true, KeyCount: 10, Seed: seed}, strings.TrimPrefix(server.URL, "http://"))
+	}
+	if share := float64(first.Load()) / float64(all.Load()); all.Load() < 1000 || share < 0.05 || share > 0.15 {
+		t.Errorf("key 1 got %d of %d writes, want a tenth of at least 1000", first.Load(), all.Load())
+	}
+}
+
 func TestLoad_NobodyThere(t *testing.T) {
 	address := porttest.Address(t)
 	if _, err := complete(load.Load{}).Send(t.Context(), at(address)...); err == nil || !strings.Contains(err.Error(), "wrk on us") {

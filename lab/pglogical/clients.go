@@ -23,7 +23,7 @@ const (
 
 // measureClosedLoop warms a system up, and measures single writes and then batches.
 func (t *benchmark) measureClosedLoop(ctx context.Context, r turn) error {
-	l := load.Load{Operation: load.Mixed, RowsPerRequest: 1, Connections: 16, Seed: t.Int("seed"), Duration: t.results.Duration}
+	l := load.Load{Operation: load.Mixed, RowsPerRequest: 1, Connections: 16, Seed: t.Int("seed"), Duration: t.results.Duration, UniformKeys: t.results.UniformKeys}
 	if _, err := r.startLoad(ctx, l.WithRate(0, 2*time.Second)).Wait(); err != nil {
 		return err
 	}

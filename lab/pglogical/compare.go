@@ -60,6 +60,7 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "search", Value: 4 * time.Second, Usage: "how long each client count is tried in the search for a p99 below 15 ms, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "clients", Usage: "measure only this count in each region, for both", DefaultText: "1, 4, 16 and 64; 4 for batches", Validator: experiment.AtLeast(0)},
 			&cli.BoolFlag{Name: "everyday", Usage: "measure CPU time and latency at fixed rates instead"},
+			&cli.BoolFlag{Name: "uniform", Usage: "draw all keys with equal probability, instead of by Zipf's law"},
 			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: experiment.Between(2, maxRowsPerTransaction)},
 		},
 		ShortRunFlags:     map[string]string{"rounds": "1", "duration": "3s", "search": "3s"},
@@ -92,6 +93,9 @@ type runningSystem interface {
 func run(ctx context.Context, l *experiment.Lab) error {
 	if len(l.BaseTopology().Regions) < 2 {
 		return errors.New("there is one region: it has no lag to compare")
+	}
+	if l.Bool("uniform") && l.Bool("everyday") {
+		return errors.New("-everyday always draws keys by Zipf's law: leave out -uniform")
 	}
 	say := func(note string) { l.Logf("%s", note) }
 	bin, err := install(ctx, say)
@@ -128,7 +132,7 @@ type benchmark struct {
 }
 
 func newBenchmark(l *experiment.Lab, world *topology.Topology, bin postgres.Binaries) *benchmark {
-	c := comparison{SimulatedLinks: len(world.Links.Listeners) > 0, Duration: l.Duration("duration"), RowsPerBatch: l.Int("rows"), RoundCount: l.Int("rounds")}
+	c := comparison{SimulatedLinks: len(world.Links.Listeners) > 0, UniformKeys: l.Bool("uniform"), Duration: l.Duration("duration"), RowsPerBatch: l.Int("rows"), RoundCount: l.Int("rounds")}
 	if l.Bool("everyday") && !l.IsSet("duration") {
 		c.Duration = 16 * time.Second
 	}

@@ -4,6 +4,7 @@ package pglogical
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -28,8 +29,9 @@ func TestMain(m *testing.M) {
 
 var names = []string{"us", "eu", "ap"}
 
-// pgbench writes what the nodes replicate, and a key that does not arrive is counted.
-func TestMesh_ReplicatesAndCounts(t *testing.T) {
+// withTestMesh calls do with a new mesh, and checks that the mesh is deleted afterwards.
+func withTestMesh(t *testing.T, do func(*mesh)) {
+	t.Helper()
 	root := stacktest.RootDirWithPrograms(t, names...)
 	world, err := topology.Load(filepath.Join(root, "topology.yaml"))
 	if err != nil {
@@ -40,7 +42,7 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = withMesh(t.Context(), bin, filepath.Join(root, ".pangea"), world, func(m *mesh) error {
-		replicatesAndCounts(t, m)
+		do(m)
 		return nil
 	})
 	if err != nil {
@@ -49,6 +51,11 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(root, ".pangea", "mesh")); !os.IsNotExist(err) {
 		t.Errorf("the mesh is not gone: %v", err)
 	}
+}
+
+// pgbench writes what the nodes replicate, and a key that does not arrive is counted.
+func TestMesh_ReplicatesAndCounts(t *testing.T) {
+	withTestMesh(t, func(m *mesh) { replicatesAndCounts(t, m) })
 }
 
 func replicatesAndCounts(t *testing.T, m *mesh) {
@@ -86,6 +93,18 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 	if got := differing(t, m); got != before+1 {
 		t.Errorf("%d keys differ when one more does not arrive, and %d before", got, before)
 	}
+}
+
+// By Zipf's law, over a third of the writes would go to a key that exists.
+func TestMesh_KeysCanBeUniform(t *testing.T) {
+	withTestMesh(t, func(m *mesh) {
+		written, err := m.startLoad(t.Context(), load.Load{RowsPerRequest: 1, Connections: 2, Duration: 2 * time.Second, UniformKeys: true}).Wait()
+		var rows uint64
+		err = errors.Join(err, awaitReplication(t.Context(), m, names), m.nodes["us"].QueryRowContext(t.Context(), `SELECT count(*) FROM profile`).Scan(&rows))
+		if err != nil || written.Writes < 100 || rows < written.Writes*95/100 {
+			t.Errorf("got %v, and %d rows after %d writes, want about one row for each", err, rows, written.Writes)
+		}
+	})
 }
 
 func differing(t *testing.T, m *mesh) int {

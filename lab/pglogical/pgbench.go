@@ -30,7 +30,7 @@ func (m *mesh) startLoad(ctx context.Context, l load.Load) load.Running {
 			return load.ResponseStats{}, fmt.Errorf("make pgbench's directory: %w", err)
 		}
 		defer os.RemoveAll(dir)
-		if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l.RowsPerRequest)), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, "script"), []byte(pgbenchScript(l)), 0o644); err != nil {
 			return load.ResponseStats{}, fmt.Errorf("write pgbench's script: %w", err)
 		}
 		return m.runPgbench(ctx, regions[i].Name, l, l.Seed*len(regions)+i, dir, onLoadEnd)
@@ -97,17 +97,21 @@ func latenciesFromLogs(prefix string) (p50, p99 time.Duration, err error) {
 	return times[(len(times)-1)/2], times[(len(times)-1)*99/100], nil
 }
 
-// pgbenchScript returns a pgbench script that upserts the given number of rows in one statement, which is the cheapest way.
+// pgbenchScript returns a pgbench script that upserts the rows of one request of l in one statement, which is the cheapest way.
 // The statement deduplicates keys, as ON CONFLICT requires, and sorts them to avoid deadlocks with other transactions
 // and with the apply workers.
-func pgbenchScript(rows int) string {
+func pgbenchScript(l load.Load) string {
+	key := fmt.Sprintf("random_zipfian(1, %d, %g)", load.DefaultKeyCount, load.ZipfExponent)
+	if l.UniformKeys {
+		key = fmt.Sprintf("random(1, %d)", load.DefaultKeyCount)
+	}
 	var text strings.Builder
 	var values []string
-	for i := range rows {
-		fmt.Fprintf(&text, "\\set k%d random_zipfian(1, %d, %g)\n\\set v%d random(0, 999999999)\n", i, load.DefaultKeyCount, load.ZipfExponent, i)
+	for i := range l.RowsPerRequest {
+		fmt.Fprintf(&text, "\\set k%d %s\n\\set v%d random(0, 999999999)\n", i, key, i)
 		values = append(values, fmt.Sprintf("(:k%d, :v%d)", i, i))
 	}
-	if rows == 1 {
+	if l.RowsPerRequest == 1 {
 		return text.String() + strings.NewReplacer("$1", ":k0", "$2", ":v0").Replace(upsertSQL) + ";\n"
 	}
 	return text.String() + `INSERT INTO profile (key, value) ` +

@@ -14,6 +14,7 @@ import (
 // comparison holds the results of the benchmark on one network.
 type comparison struct {
 	SimulatedLinks     bool               `json:"links"`
+	UniformKeys        bool               `json:"uniform_keys"`
 	Duration           time.Duration      `json:"duration_ns"` // duration of one measurement
 	RowsPerBatch       int                `json:"batch"`
 	RoundCount         int                `json:"wanted"` // number of rounds requested
@@ -35,7 +36,7 @@ func targetRatio(l load.Load) float64 {
 
 const setupDescription = `Pangea is compared with a mesh of Postgres servers that replicate with pglogical (last_update_wins). Both have the same Postgres and settings,
 to which the mesh adds what logical replication needs. Its subscribers commit without waiting for their disks, and Pangea's regions wait. The systems take turns,
-and each starts empty and alone on the machine. Keys are Zipf %g over %d. Figures are the median and range of the rounds.
+and each starts empty and alone on the machine. Keys are %s over %d. Figures are the median and range of the rounds.
 
 **The comparison with direct connections is the fair one.** Simulated links add the round trips below, but toxiproxy then takes CPU time from the system under test
 for every message, which a real network does not. Neither system waits for a link before it acknowledges a write. The same targets apply to both networks.
@@ -61,6 +62,14 @@ func (c *comparison) network() string {
 	return "with direct connections"
 }
 
+// keyDistribution says how the keys were drawn.
+func (c *comparison) keyDistribution() string {
+	if c.UniformKeys {
+		return "uniform"
+	}
+	return fmt.Sprintf("Zipf %g", load.ZipfExponent)
+}
+
 // buildRecord returns one record of the comparisons on all networks.
 func buildRecord(all ...*comparison) *report.Record {
 	r := &report.Record{Title: "Throughput against pglogical", RawData: all}
@@ -69,7 +78,7 @@ func buildRecord(all ...*comparison) *report.Record {
 		r.Name, r.Title = "everyday", "CPU time and latency against pglogical, at fixed rates"
 		method = fmt.Sprintf(typicalRatesDescription, all[0].Duration/time.Duration(len(typicalWriteRates)))
 	}
-	r.Description = fmt.Sprintf(setupDescription, load.ZipfExponent, load.DefaultKeyCount) + method
+	r.Description = fmt.Sprintf(setupDescription, all[0].keyDistribution(), load.DefaultKeyCount) + method
 	for _, c := range all {
 		part := c.buildPart()
 		for _, claim := range part.Assertions {
