@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/chromedp"
 
 	"github.com/pangea-db/pangea/region/topology"
@@ -79,8 +80,9 @@ func TestConsole_ShowsALongRun(t *testing.T) {
 		url, file = "http://"+s.Topology().Regions[0].Router+"/console", filepath.Join(t.ArtifactDir(), "long.png")
 	}
 	p := open(t, url)
-	p.look(1440, 1, "light") // Painting the page would more than double the browser's processor time.
+	p.setWindowState(cdpbrowser.WindowStateMinimized) // Layout and painting would take processor time from the regions.
 	p.until("the page has seen enough", fmt.Sprintf(`performance.now() > %d`, stay.Milliseconds()), *stay+time.Minute)
+	p.setWindowState(cdpbrowser.WindowStateNormal)
 	p.look(1440, 900, "light")
 	p.do(chromedp.SendKeys(chromedp.CSS("#span"), "1")) // 1 h
 	p.until("an hour is chosen", `document.querySelector('#span').value === '3600'`, 10*time.Second)

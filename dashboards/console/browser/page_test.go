@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	cdpbrowser "github.com/chromedp/cdproto/browser"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
@@ -99,6 +100,21 @@ func (p *page) look(width, height int64, scheme string, options ...chromedp.Emul
 		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, media)
 		return err
 	}))
+}
+
+// setWindowState minimizes or restores the window, and waits until the page has noticed.
+func (p *page) setWindowState(state cdpbrowser.WindowState) {
+	p.t.Helper()
+	p.do(chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		window, err := cdp.Call(ctx, t, cdpbrowser.GetWindowForTarget, cdpbrowser.GetWindowForTargetParams{})
+		if err != nil {
+			return err
+		}
+		bounds := cdpbrowser.SetWindowBoundsParams{WindowID: window.WindowID, Bounds: &cdpbrowser.Bounds{WindowState: state}}
+		_, err = cdp.Call(ctx, t, cdpbrowser.SetWindowBounds, bounds)
+		return err
+	}))
+	p.until("the window is "+string(state), fmt.Sprintf(`document.hidden === %t`, state == cdpbrowser.WindowStateMinimized), stepTimeout)
 }
 
 // picture writes the whole page to a file.
