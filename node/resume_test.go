@@ -34,9 +34,6 @@ func TestBootstrap_ResumesAfterACutLink(t *testing.T) {
 		})
 	}
 	awaitReason(" of about ")
-	// The writer refuses a snapshot that arrives before it has begun its new epoch, so an earlier attempt may have failed.
-	failures := func() float64 { return metric(t, w, "eu", `pangea_seed_joins_total{result="failed"}`) }
-	failedBefore := failures()
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	awaitReason("interrupted and waiting for us")
 	release()
@@ -49,8 +46,8 @@ func TestBootstrap_ResumesAfterACutLink(t *testing.T) {
 	if last := w.Status(t, "eu").Bootstrap.LastResult; last.Resumptions != 1 {
 		t.Errorf("got %+v, want one resumption", last)
 	}
-	if n := failures() - failedBefore; n != 0 {
-		t.Errorf("%v attempts have failed since the cut, want none", n)
+	if n := metric(t, w, "eu", `pangea_seed_joins_total{result="failed"}`); n != 0 {
+		t.Errorf("%v attempts have failed, want none", n)
 	}
 	if got := counter(t, w, "eu", "a"); got != 2 {
 		t.Errorf("the counter is %d, want 2", got)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -47,7 +48,7 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	defer cancel()
 	defer context.AfterFunc(j.ctx, cancel)()
 	w.queues.refuseWrites()
-	if err := w.enablePacking(ctx); err != nil {
+	if err := w.prepareInstall(ctx); err != nil {
 		j.done <- err
 		return err
 	}
@@ -67,6 +68,17 @@ func (w *Writer) runInstall(ctx context.Context, j *installRequest) error {
 	err = w.reloadFromDatabase(alive) // Reload before responding, so that the caller of InstallSnapshot sees the new positions.
 	j.done <- err
 	return err
+}
+
+// prepareInstall does what the next tick would do too late. An emptied database must begin its new epoch first, because a
+// snapshot cannot add entries to the current log.
+func (w *Writer) prepareInstall(ctx context.Context) error {
+	return withTxTimeout(ctx, func(ctx context.Context) error {
+		if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
+			return err
+		}
+		return w.enablePacking(ctx)
+	})
 }
 
 func (w *Writer) mergeSnapshot(ctx context.Context, ours Snapshot, theirs *snapshot.Reader) error {

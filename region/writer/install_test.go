@@ -292,3 +292,20 @@ func (r *rig) lastWriter(t *testing.T) (session string) {
 	}
 	return session
 }
+
+// The snapshot arrives before the writer's next tick has noticed that the database has lost the region's log.
+func TestJoin_AnEmptiedDatabaseBeginsItsEpochFirst(t *testing.T) {
+	donor, r := newDonor(t), newRigWithPeer(t)
+	lost := newRemote("us").entry(nil)
+	deliver(t, donor.writer, lost)
+	sent := donor.snapshot(t)
+	r.claim(0, region.Checksum{})
+	r.waitVerified(t)
+	r.claim(lost.Seq, lost.Checksum)
+	if err := r.join(t, sent); err != nil {
+		t.Fatal(err)
+	}
+	if local := r.tracker.Local(); local.Origin == us || local.Applied[us] != lost.Seq {
+		t.Errorf("the log is %s, and %s is applied", local.Origin, local.Applied)
+	}
+}
