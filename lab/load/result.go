@@ -67,11 +67,18 @@ const MaxDrainTime = 2 * time.Second
 // DrainedInTime reports whether replication finished within MaxDrainTime after the load.
 func (t *Trial) DrainedInTime() bool { return t.DrainTime >= 0 && t.DrainTime <= MaxDrainTime }
 
-// LinksWithRisingLag returns the names of the links whose lag rises, corrected for multiple comparisons
-// (docs/decisions/014).
+// maxUncertainRise is the rise of a link's lag over a trial that never counts as flat, however wide its confidence interval is.
+const maxUncertainRise = time.Second
+
+// HasFlatLag reports whether the lag of l does not rise, corrected for multiple comparisons (docs/decisions/014).
+func (t *Trial) HasFlatLag(l LinkStats) bool {
+	return l.Lag.Regression.FlatWithBonferroni(len(t.Links)) && l.Lag.Regression.TotalIncrease() < maxUncertainRise.Seconds()
+}
+
+// LinksWithRisingLag returns the names of the links whose lag is not flat.
 func (t *Trial) LinksWithRisingLag() (names []string) {
 	for _, l := range t.Links {
-		if !l.Lag.Regression.FlatWithBonferroni(len(t.Links)) {
+		if !t.HasFlatLag(l) {
 			names = append(names, l.Name)
 		}
 	}

@@ -33,6 +33,8 @@ func TestTrial_Rising(t *testing.T) {
 		return LinkStats{Name: from, Lag: trend.Series{Regression: trend.Regression{HasConfidenceInterval: known, Slope: 1, SlopeLowerBound: low, SlopeUpperBound: 2 - low, DegreesOfFreedom: 100}}}
 	}
 	flat, steep, barely, unknown := line("us", -0.1, true), line("eu", 0.9, true), line("eu", 0.1, true), line("eu", 0, false)
+	uncertain := flat
+	uncertain.Lag.Regression.SpanSeconds = 60
 	for name, c := range map[string]struct {
 		links []LinkStats
 		want  int
@@ -41,6 +43,7 @@ func TestTrial_Rising(t *testing.T) {
 		"one rises":                        {[]LinkStats{flat, steep}, 1},
 		"one would rise alone":             {[]LinkStats{barely}, 1},
 		"but may by chance, one among two": {[]LinkStats{flat, barely}, 0},
+		"uncertain, but by a minute":       {[]LinkStats{flat, uncertain}, 1},
 		"unknown":                          {[]LinkStats{flat, unknown}, 1},
 	} {
 		if got := (&Trial{Links: c.links}).LinksWithRisingLag(); len(got) != c.want {

@@ -2,8 +2,10 @@ package soak
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/lab/trend"
 )
@@ -17,7 +19,7 @@ func linksTable(t *load.Trial) report.Table {
 		behind := l.Lag.Summary
 		table.Add(l.Name, report.Milliseconds(l.OneWayDelay), report.Milliseconds(l.VisibilityLag.P50), report.Milliseconds(l.VisibilityLag.P99),
 			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Regression.FormatSlope("%+.2f", 60*1000),
-			report.YesNo(l.Lag.Regression.FlatWithBonferroni(len(t.Links))))
+			report.YesNo(t.HasFlatLag(l)))
 	}
 	return table
 }
@@ -74,7 +76,7 @@ func periodsTable(periods []load.Period) report.Table {
 	}
 	megabytes := func(bytes float64) string { return fmt.Sprintf("%.1f", bytes/1e6) }
 	for _, p := range periods {
-		table.Add(int(p.To.Seconds()), fmt.Sprintf("%d / %d", p.VisibilityLag.P50.Milliseconds(), p.VisibilityLag.P99.Milliseconds()),
+		table.Add(int(p.To.Seconds()), formatVisibility(p.VisibilityLag),
 			megabytes(p.LiveHeapBytes), megabytes(p.CacheBytes), megabytes(p.StreamBytes), megabytes(p.DatabaseBytes), megabytes(p.WALBytesPerSecond),
 			fmt.Sprintf("%d / %d", p.RegionCPUPerWrite.Microseconds(), p.PostgresCPUPerWrite.Microseconds()), p.ReferenceWork.Microseconds(),
 			fmt.Sprintf("%.2f / %.2f / %.2f", p.IdleCores, p.IOWaitCores, p.StolenCores))
@@ -82,8 +84,21 @@ func periodsTable(periods []load.Period) report.Table {
 	return table
 }
 
+// formatVisibility formats the p50 and p99 of the probes that succeeded, and the number of the others.
+func formatVisibility(lag meter.Distribution) string {
+	quantiles := "unknown"
+	if lag.P50 > 0 {
+		quantiles = fmt.Sprintf("%d / %d", lag.P50.Milliseconds(), lag.P99.Milliseconds())
+	}
+	if lag.TimedOut > 0 {
+		return fmt.Sprintf("%s, %d probes failed", quantiles, lag.TimedOut)
+	}
+	return quantiles
+}
+
 func charts(t *load.Trial, periods []load.Period) []report.Chart {
-	curve := func(name string, y func(load.Period) int64) report.Curve {
+	probed := slices.DeleteFunc(slices.Clone(periods), func(p load.Period) bool { return p.VisibilityLag.P50 == 0 })
+	curve := func(name string, periods []load.Period, y func(load.Period) int64) report.Curve {
 		return report.CurveOf(name, periods, func(p load.Period) (float64, float64) { return (p.From + p.To).Seconds() / 2, float64(y(p)) })
 	}
 	seconds := report.Axis{Label: "seconds"}
@@ -99,8 +114,8 @@ func charts(t *load.Trial, periods []load.Period) []report.Chart {
 	return []report.Chart{
 		lag,
 		{Title: "Time until a write is visible, on the worst link", X: seconds, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
-			curve("p50", func(p load.Period) int64 { return p.VisibilityLag.P50.Milliseconds() }),
-			curve("p99", func(p load.Period) int64 { return p.VisibilityLag.P99.Milliseconds() }),
+			curve("p50", probed, func(p load.Period) int64 { return p.VisibilityLag.P50.Milliseconds() }),
+			curve("p99", probed, func(p load.Period) int64 { return p.VisibilityLag.P99.Milliseconds() }),
 		}},
 		{Title: "Writes", X: seconds, Y: report.Axis{Label: "writes/s"}, Curves: []report.Curve{writes}},
 		{Title: "Latency in the client's region", X: seconds, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
@@ -109,9 +124,9 @@ func charts(t *load.Trial, periods []load.Period) []report.Chart {
 		}},
 		memory,
 		{Title: "CPU time per write, and of a fixed computation", X: seconds, Y: report.Axis{Label: "µs"}, Curves: []report.Curve{
-			curve("regions", func(p load.Period) int64 { return p.RegionCPUPerWrite.Microseconds() }),
-			curve("Postgres", func(p load.Period) int64 { return p.PostgresCPUPerWrite.Microseconds() }),
-			curve("reference", func(p load.Period) int64 { return p.ReferenceWork.Microseconds() }),
+			curve("regions", periods, func(p load.Period) int64 { return p.RegionCPUPerWrite.Microseconds() }),
+			curve("Postgres", periods, func(p load.Period) int64 { return p.PostgresCPUPerWrite.Microseconds() }),
+			curve("reference", periods, func(p load.Period) int64 { return p.ReferenceWork.Microseconds() }),
 		}},
 	}
 }

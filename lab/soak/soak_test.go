@@ -14,7 +14,7 @@ import (
 
 // flawless is a run of which every claim holds.
 func flawless() *load.Trial {
-	flat := trend.Regression{Samples: 1000, SpanSeconds: 1200, Slope: 0.001, SlopeLowerBound: -0.001, SlopeUpperBound: 0.003, DegreesOfFreedom: 300, HasConfidenceInterval: true}
+	flat := trend.Regression{Samples: 1000, SpanSeconds: 1200, Slope: 0.0005, SlopeLowerBound: -0.001, SlopeUpperBound: 0.002, DegreesOfFreedom: 300, HasConfidenceInterval: true}
 	return &load.Trial{
 		Load:         load.Load{Rate: 8000, Duration: 30 * time.Minute},
 		AchievedRate: 8000, Writes: 8000 * 1800, DrainTime: time.Second,
@@ -107,6 +107,18 @@ func TestRecord_NamesTheKindsOfFailures(t *testing.T) {
 	for _, want := range []string{"of writes 16 status; of reads none.", ": 2 absent, 18 unavailable."} {
 		if !strings.Contains(description, want) {
 			t.Errorf("%q is missing from %q", want, description)
+		}
+	}
+}
+
+func TestRecord_ShowsFailedProbes(t *testing.T) {
+	for want, lag := range map[string]meter.Distribution{
+		"60 / 120":                   {Count: 9, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
+		"60 / 120, 2 probes failed":  {Count: 7, TimedOut: 2, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
+		"unknown, 600 probes failed": {TimedOut: 600},
+	} {
+		if got := periodsTable([]load.Period{{VisibilityLag: lag}}).Rows[0][1]; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
