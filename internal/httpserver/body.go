@@ -26,7 +26,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		return b, nil
 	}
 	c, _ := req.Conn().(*conn)
-	c.pauseAfterRefusal(length)
+	c.pauseAfterRefusal(req)
 	need, final := 512, limit+1
 	if length >= 0 {
 		final = length + 1

@@ -75,7 +75,7 @@ func (s *Server) handle(req *fasthttp.RequestCtx) {
 	} else {
 		s.Handler(req)
 	}
-	c.lastRequestRefused = req.Response.StatusCode() == fasthttp.StatusServiceUnavailable
+	c.recordStatus(req.Response.StatusCode())
 	if c.overConnLimit || c.listener.keepAliveOff.Load() {
 		req.SetConnectionClose()
 	}

@@ -37,6 +37,7 @@ type listener struct {
 	largeBodyBytes atomic.Int64    // the memory reserved for large bodies
 	smallBodyBytes atomic.Int64    // the memory reserved for small bodies
 	pausedBytes    atomic.Int64    // the size of the bodies whose reading is paused
+	lastRefusalAt  atomic.Int64    // when the latest 503 was sent, in Unix nanoseconds
 	keepAliveOff   atomic.Bool     // each response closes its connection
 
 	mu             sync.Mutex
@@ -54,7 +55,7 @@ type conn struct {
 	receivedData               bool        // the client has sent at least one byte
 	sawEOF                     bool        // the client has closed its side of the connection
 	lastFullyReadRequestNumber uint64      // the number of the last request whose body was read completely
-	lastRequestRefused         bool        // the previous response had the status 503
+	lastStatus                 int         // the status of the previous response, or 0
 	clientMayStillBeSending    atomic.Bool // the client may still be sending its last request
 	closeOnce                  sync.Once
 

@@ -30,26 +30,29 @@ func TestOverload_IsShed(t *testing.T) {
 		t.Run(scheme, func(t *testing.T) {
 			w := start(t, scheme == "https")
 			us := w.Topology().Regions[0]
-			t.Run("region", func(t *testing.T) { w.overload(t, "a", us.HTTP) })
-			t.Run("router", func(t *testing.T) { w.overload(t, "b", us.Router) })
+			t.Run("region", func(t *testing.T) { w.overload(t, &storm{prefix: "a", address: us.HTTP}) })
+			t.Run("router", func(t *testing.T) { w.overload(t, &storm{prefix: "b", address: us.Router}) })
+			if scheme == "http" {
+				t.Run("reconnecting", func(t *testing.T) { w.overload(t, &storm{prefix: "c", address: us.HTTP, reconnects: true}) })
+			}
 			w.checkMemory(t)
 		})
 	}
 }
 
-func (w *world) overload(t *testing.T, prefix, address string) {
-	s := &storm{world: w, address: address, prefix: prefix, written: map[string]bool{}, outcomes: map[outcome]int{}}
+func (w *world) overload(t *testing.T, s *storm) {
+	s.world, s.written, s.outcomes = w, map[string]bool{}, map[outcome]int{}
 	during, end := context.WithCancel(t.Context())
 	var watchers sync.WaitGroup
-	watchers.Go(func() { w.watchReady(during, t, address) })
+	watchers.Go(func() { w.watchReady(during, t, s.address) })
 	watchers.Go(func() { w.watchReplication(during, t) })
 	s.run()
 	end()
 	watchers.Wait()
 	s.check(t)
-	w.servesAgain(t, address)
+	w.servesAgain(t, s.address)
 	for _, r := range w.Topology().Regions {
-		w.holds(t, r.HTTP, prefix, s.written)
+		w.holds(t, r.HTTP, s.prefix, s.written)
 	}
 }
 

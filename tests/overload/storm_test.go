@@ -35,6 +35,7 @@ const (
 type storm struct {
 	*world
 	address, prefix string
+	reconnects      bool // whether a client opens a new connection after each 503
 
 	mu       sync.Mutex
 	written  map[string]bool // the keys that were acknowledged
@@ -164,12 +165,14 @@ func (v *visitor) ask(kind, request string, parts ...[]byte) (body []byte, serve
 	default:
 		a.wrong = fmt.Sprintf("%d %.200s", resp.StatusCode, port.ReplaceAll(body, nil))
 	}
-	v.note(a)
+	if v.note(a); v.reconnects && a.status == http.StatusServiceUnavailable {
+		v.conn.close()
+	}
 	return body, a.status == http.StatusOK
 }
 
 // port matches what makes equal errors differ.
-var port = regexp.MustCompile(`:\d{5}|[ab]\d+-\d+`)
+var port = regexp.MustCompile(`:\d{5}|[abc]\d+-\d+`)
 
 func (s *storm) note(a outcome, written ...string) {
 	s.mu.Lock()
