@@ -40,6 +40,7 @@ type Scheduler struct {
 	rowCosts     [NumKinds]RowCost
 	// consecutiveMerges counts the slices of merges since the last slice of another kind.
 	consecutiveMerges int
+	mergeDebt         mergeDebt
 }
 
 // Queues describes the work that is waiting.
@@ -57,6 +58,9 @@ type Transaction struct {
 	Committed    bool // false if it failed or changed nothing, so that its time says nothing about a commit
 	WithMerge    bool // true if a small merge has joined these requests
 	WithRequests bool // true if requests have joined this slice of batches
+	MergeWasFull bool // true if this slice of merges left entries that were ready
+	// MergeIsPending is true if entries of peers were waiting for the writer, or were being prefetched, when it ended.
+	MergeIsPending bool
 	// ExpectedRequests is the length that the queue of requests will have if each client of this commit writes again.
 	ExpectedRequests int
 }
@@ -77,6 +81,9 @@ func (s *Scheduler) Next(now time.Time, q Queues) (kind Kind, at time.Time, ok b
 	if complete := later(earliest, s.groupCompleteAt(q)); !ok || at.After(complete) {
 		return Requests, complete, true
 	}
+	if s.lastKind != Requests && s.mergeDebt.delaysRequests(now.Sub(s.last[Requests].End)) && s.largeMergeMayStart(now, q) {
+		return Merges, now, true
+	}
 	if kind == Batches && s.RequestsJoinBatches(q.Length[Requests]) {
 		return Batches, at, true
 	}
@@ -93,7 +100,7 @@ func (s *Scheduler) RequestsJoinBatches(waiting int) bool {
 }
 
 // nextBulk returns the bulk work that may start first. Of the kinds that may start now, it is the least recently served,
-// unless a merge has priority.
+// unless a large merge may go ahead.
 func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, ok bool) {
 	for k := Requests + 1; k < NumKinds; k++ {
 		if q.Length[k] == 0 {
@@ -103,15 +110,15 @@ func (s *Scheduler) nextBulk(now time.Time, q Queues) (kind Kind, at time.Time, 
 			kind, at, ok = k, start, true
 		}
 	}
-	if s.mergeHasPriority(now, q) && now.Sub(s.servedAt[kind]) < maxDelayByMerges {
+	if s.largeMergeMayStart(now, q) && s.consecutiveMerges < maxConsecutiveMerges && now.Sub(s.servedAt[kind]) < maxDelayByMerges {
 		return Merges, now, true
 	}
 	return kind, at, ok
 }
 
-// mergeHasPriority reports whether a large merge may start now, and may go ahead of other bulk work.
-func (s *Scheduler) mergeHasPriority(now time.Time, q Queues) bool {
-	return q.Length[Merges] > 0 && !q.MergeIsSmall && s.consecutiveMerges < maxConsecutiveMerges && !s.earliestStart(Merges, q).After(now)
+// largeMergeMayStart reports whether a merge that cannot join requests is waiting, and may start now.
+func (s *Scheduler) largeMergeMayStart(now time.Time, q Queues) bool {
+	return q.Length[Merges] > 0 && !q.MergeIsSmall && !s.earliestStart(Merges, q).After(now)
 }
 
 func (s *Scheduler) earliestStart(k Kind, q Queues) time.Time {
@@ -145,6 +152,7 @@ func (s *Scheduler) Record(t Transaction) (variableCost time.Duration) {
 	if s.servedAt[t.Kind] = t.Start; t.WithMerge {
 		s.servedAt[Merges] = t.Start
 	}
+	s.mergeDebt = s.mergeDebt.after(t, s.pressure(Merges))
 	if t.Kind == Merges {
 		s.consecutiveMerges++
 	} else if t.Kind != Requests {

@@ -181,10 +181,13 @@ func TestRows_BulkWorkKeepsUpOnABusyMachine(t *testing.T) {
 	if rows := s.Rows(Merges, now); rows != 100+8*40 {
 		t.Errorf("after one commit of 40 requests, a merge has %d rows", rows)
 	}
-	for requests, want := range map[int]int{120: 120, 4000: maxGarbageBesideRequests} {
+	for requests, want := range map[int]int{120: 120, 4000: maxRowsForClients} {
 		run(Requests, requests, 20*ms)
 		if rows := s.Rows(Garbage, now); rows != want {
 			t.Errorf("after %d requests, a slice of garbage has %d rows, want %d", requests, rows, want)
+		}
+		if rows := s.Rows(Batches, now); rows != want {
+			t.Errorf("after %d requests, a slice of batches has %d rows, want %d", requests, rows, want)
 		}
 	}
 	for range 20 {

@@ -10,8 +10,8 @@ const (
 	idleTimePerSlice = 100
 	// maxSlicePerCommit is how many times as long as a commit of requests a slice may take in order to keep up with it.
 	maxSlicePerCommit = 3
-	// A slice of garbage has at least one row per client of the last commit of requests, up to maxGarbageBesideRequests.
-	maxGarbageBesideRequests = 200
+	// A slice of garbage or batches has at least one row per client of the last commit of requests, up to maxRowsForClients.
+	maxRowsForClients = 200
 
 	// growthPerPressure is the growth of a backlog at which its slices are twice as long.
 	growthPerPressure = 5000
@@ -41,9 +41,9 @@ func (s *Scheduler) Rows(k Kind, now time.Time) int {
 	rows := s.rowCosts[k].Rows(s.Slice(k, now))
 	switch k {
 	case Merges:
-		return max(rows, s.SmallMergeRows(), min(s.peerRows(), s.maxRowsBeside(k)))
-	case Garbage:
-		return max(rows, min(s.last[Requests].ExpectedRequests, maxGarbageBesideRequests, s.maxRowsBeside(k)))
+		return max(rows, s.SmallMergeRows(), min(s.peerRows(), s.maxRowsBeside(k)), s.mergeDebt.rows(s.rowCosts[k]))
+	case Garbage, Batches:
+		return max(rows, min(s.last[Requests].ExpectedRequests, maxRowsForClients, s.maxRowsBeside(k)))
 	}
 	return rows
 }

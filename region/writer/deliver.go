@@ -80,6 +80,8 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 }
 
 func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
+	w.deliveriesInProgress.Add(1)
+	defer w.deliveriesInProgress.Add(-1)
 	select {
 	case err := <-w.queueDelivery(ctx, entries):
 		return err

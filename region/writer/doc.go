@@ -27,7 +27,8 @@
 //   - I14, I18: the writer appends only when package recovery permits it, and performs that package's actions
 //     (recover.go).
 //   - I12: every transaction increments the commit count in log_head, and fails if another process has changed it.
-//   - A single write waits for one slice of other work at most. Package schedule chooses each transaction and its size.
+//   - A single write waits for one slice of other work at most, unless merges cannot keep up with the writes. Package
+//     schedule chooses each transaction and its size.
 //   - Cold rows are read before their write or entry is queued (prefetch.go, window.go).
 //
 // # Failure handling

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/writer"
+	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 func increments(n int) []region.Write { return slices.Repeat([]region.Write{incr("a")}, n) }
@@ -108,5 +110,39 @@ func TestDoAll_BatchesBehindALongOne(t *testing.T) {
 	r.write(t)
 	if n := number(t, r.sql(t), "select value from counter_value where key = 'a'"); n != 4602 || !errors.Is(errs[0], region.ErrOverloaded) {
 		t.Errorf("the counter is %d, and the last batch got %v", n, errs[0])
+	}
+}
+
+// The slices are far too small, as they seem to be on a saturated machine. If each alternated with a commit of requests,
+// the clients would write hundreds of rows for each merged one.
+func TestDeliver_KeepsUpWithManyRequests(t *testing.T) {
+	tier.Full(t)
+	const merged, clients, rowsPerRequest, allowed = 6000, 50, 64, 15 * 6000
+	r := newRig(t, func(c *writer.Config) { c.MaxRowsPerSlice = 20 })
+	eu := newRemote("eu")
+	for range merged {
+		eu.entry(nil)
+	}
+	r.write(t)
+	var written atomic.Int64
+	var load sync.WaitGroup
+	load.Go(func() {
+		if err := r.writer.Deliver(t.Context(), eu.log); err != nil {
+			t.Error(err)
+		}
+	})
+	for range clients {
+		load.Go(func() {
+			for r.tracker.Vector()[eu.origin] < merged && written.Load() <= allowed && !t.Failed() {
+				if err := doWrites(t.Context(), r, increments(rowsPerRequest)); err != nil && !errors.Is(err, region.ErrOverloaded) {
+					t.Error(err)
+				}
+				written.Add(rowsPerRequest)
+			}
+		})
+	}
+	load.Wait()
+	if t.Logf("the clients sent %d rows while %d were merged", written.Load(), merged); written.Load() > allowed {
+		t.Errorf("want at most %d", allowed)
 	}
 }

@@ -74,12 +74,14 @@ func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now tim
 	}
 	if kind == schedule.Merges {
 		t.Rows, err = w.mergeRemoteEntries(ctx, maxRows)
+		t.MergeWasFull = w.lastMergeHitLimit
 	} else {
 		g := &commitGroup{kind: kind, maxRows: maxRows}
 		g.withRequests = kind == schedule.Batches && w.scheduler.RequestsJoinBatches(w.queues.lengths()[schedule.Requests])
 		t.WithRequests, err = g.withRequests, w.appendWrites(ctx, g)
 		t.Rows, t.WithMerge, t.ExpectedRequests = g.rows+rowsOfEntries(g.piggybackedMerge.toApply...), !g.piggybackedMerge.empty(), g.expectedRequests
 	}
+	t.MergeIsPending = w.hasEntriesToMerge() || w.deliveriesInProgress.Load() > 0
 	t.Committed = w.session.Head().CommitCount > commits
 	w.recordTransaction(t)
 	return err

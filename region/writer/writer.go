@@ -28,15 +28,16 @@ type Writer struct {
 	tracker *position.Tracker
 	metrics *metrics
 
-	queues           queues
-	windows          [schedule.NumKinds]window
-	spilledLogs      sync.Map    // the logs whose latest entry is only in the inbox, so that a prefetch would come too early
-	prefetchEnded    atomic.Bool // whether entries from the inbox have become ready since the last step
-	refusesBatches   atomic.Bool // whether RefuseBatches was called
-	deliveries       chan *delivery
-	snapshotInstalls chan *installRequest
-	committedEntries chan region.EncodedEntry
-	tracedEntries    trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
+	queues               queues
+	windows              [schedule.NumKinds]window
+	spilledLogs          sync.Map     // the logs whose latest entry is only in the inbox, so that a prefetch would come too early
+	prefetchEnded        atomic.Bool  // whether entries from the inbox have become ready since the last step
+	deliveriesInProgress atomic.Int32 // the deliveries that are being prefetched, or wait to be stored
+	refusesBatches       atomic.Bool  // whether RefuseBatches was called
+	deliveries           chan *delivery
+	snapshotInstalls     chan *installRequest
+	committedEntries     chan region.EncodedEntry
+	tracedEntries        trace.RecentTracedEntries // the recent entries of this region's log that contain a write of a traced request
 
 	mu                        sync.Mutex
 	acceptingDeliveriesSignal chan struct{} // a channel that is closed while the writer accepts entries from peers
