@@ -72,7 +72,10 @@ func (x Experiment) run(ctx context.Context, c *cli.Command, s *stack.Stack) err
 		return err
 	}
 	err = x.Run(ctx, l)
-	if ctx.Err() != nil {
+	switch {
+	case ctx.Err() != nil && c.Bool("running"):
+		return errors.New("interrupted: nothing is recorded of what was under way")
+	case ctx.Err() != nil:
 		return errors.New("interrupted: nothing is recorded of what was under way, and its stack is deleted")
 	}
 	return err
