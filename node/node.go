@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"net"
+	"regexp"
 	"sync/atomic"
 	"time"
 
@@ -77,7 +78,8 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.watchdog = watchdog.New(cfg.LoopStuckAfter)
-	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	liveHeap := collectors.GoRuntimeMetricsRule{Matcher: regexp.MustCompile("^/gc/heap/live:bytes$")}
+	n.registry.MustRegister(collectors.NewGoCollector(collectors.WithGoCollectorRuntimeMetrics(liveHeap)), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	defer func() {
 		if err != nil {
 			n.Close()

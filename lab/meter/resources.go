@@ -1,6 +1,7 @@
 package meter
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"slices"
@@ -16,7 +17,7 @@ import (
 // Resources holds the figures of a time window that tell the causes of rising lag or memory apart. A size is the
 // median within the window. Sizes and the WAL are those of the region with the highest value.
 type Resources struct {
-	LiveHeapBytes     float64 `json:"live_heap_bytes"` // what survived the last garbage collection, with stacks and globals
+	LiveHeapBytes     float64 `json:"live_heap_bytes"` // what survived the last garbage collection, or the whole heap before the first
 	CacheBytes        float64 `json:"cache_bytes"`
 	StreamBytes       float64 `json:"stream_bytes"`
 	DatabaseBytes     float64 `json:"database_bytes"`
@@ -79,8 +80,7 @@ func (one *sample) addSizes(name string, metrics scrape.Metrics) {
 		}
 		return 0
 	}
-	// Go's heap goal is the live heap plus GOGC percent of it, unless GOMEMLIMIT lowers the goal.
-	one.values[seriesKeyOf(metricLiveHeapBytes, name)] = gauge("go_memstats_next_gc_bytes", "") / (1 + gauge("go_gc_gogc_percent", "")/100)
+	one.values[seriesKeyOf(metricLiveHeapBytes, name)] = cmp.Or(gauge("go_gc_heap_live_bytes", ""), gauge("go_memstats_heap_alloc_bytes", ""))
 	one.values[seriesKeyOf(metricCacheBytes, name)] = gauge("pangea_cache_bytes", "")
 	one.values[seriesKeyOf(metricStreamSize, name)] = gauge("pangea_space_bytes", "stream")
 	one.values[seriesKeyOf(metricDatabaseSize, name)] = gauge("pangea_space_bytes", "database")

@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/population"
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 const (
@@ -43,6 +44,7 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 	assertMemoryBounded(r, t, maxMemoryBytes)
 	if f.Users > 0 {
 		describeUsers(r, f)
+		assertLiveHeapBounded(r, f)
 		assertReads(r, f)
 		assertBulkWork(r, f.Bulk)
 	}
@@ -70,6 +72,9 @@ func describeUsers(r *report.Record, f *findings) {
 	r.Description += fmt.Sprintf("\n\nFrom %v on, `pangea import` added the prefs of new users for %v, as fast as it could, and expiring records were written. "+
 		"The slopes of lag and memory omit the shaded time, until %v. Percentiles and the highest memory include it.",
 		from.Round(time.Second), (f.Bulk.Period.To - from).Round(time.Second), to.Round(time.Second))
+	if f.SoftMemoryLimit > 0 {
+		r.Description += fmt.Sprintf("\n\nThe regions had a `GOMEMLIMIT` of %s.", formatMegabytes(f.SoftMemoryLimit))
+	}
 	for i := range r.Charts {
 		r.Charts[i].Bands = []report.Band{{Name: "import, expiries", From: from.Seconds(), To: to.Seconds()}}
 	}
@@ -136,6 +141,21 @@ func assertMemoryBounded(r *report.Record, t *load.Trial, maxBytes float64) {
 		r.AssertTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", formatOffendersOrNone(rising, regions))
 	}
 	r.AssertTiming(most > 0 && most <= maxBytes, fmt.Sprintf("a region takes at most %s", formatMegabytes(maxBytes)), "%s", formatMegabytes(most))
+}
+
+// assertLiveHeapBounded compares the lowest live heap in the last sixth of the run with that in the middle third.
+// Requests in progress raise some samples, whereas a leak raises all.
+func assertLiveHeapBounded(r *report.Record, f *findings) {
+	if f.Load.Duration < warmUpDuration {
+		return
+	}
+	lowest := func(periods []load.Period) float64 {
+		return trend.SummariseBy(periods, func(p load.Period) float64 { return p.LiveHeapBytes }).Min
+	}
+	n := len(f.Course)
+	middle, last := lowest(f.Course[n/3:2*n/3]), lowest(f.Course[5*n/6:])
+	r.AssertTiming(last > 0 && last <= middle*(1+maxMemoryGrowth), "the live heap rises by at most 5 %",
+		"at least %s in the middle third, and %s in the last sixth", formatMegabytes(middle), formatMegabytes(last))
 }
 
 func formatOffendersOrNone(offenders []string, of int) string {

@@ -1,6 +1,7 @@
 package soak
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,11 +69,13 @@ func TestClaims_WithUsers(t *testing.T) {
 		{"the import stores every row", func(f *findings) { f.Bulk.ImportError = "exit status 1" }},
 		{"every expiring record is deleted", func(f *findings) { f.Bulk.Deleted-- }},
 		{"every expiring record is deleted", func(f *findings) { f.Bulk.ExpiryError = "refused" }},
+		{"the live heap rises by at most 5 %", func(f *findings) { f.Course[2].LiveHeapBytes = 106e6 }},
 		{visible, func(f *findings) { f.Bulk.Period.VisibilityLag.P50 = time.Second }},
 		{visible, func(f *findings) { f.Bulk.Period.VisibilityLag.TimedOut = 1 }},
 	} {
 		f := &findings{
-			Trial: flawless(), Users: 100, Reads: load.ResponseStats{Reads: 8000, Elapsed: time.Second},
+			Course: slices.Repeat([]load.Period{{Resources: meter.Resources{LiveHeapBytes: 100e6}}}, 3),
+			Trial:  flawless(), Users: 100, Reads: load.ResponseStats{Reads: 8000, Elapsed: time.Second},
 			Bulk: bulkWork{Imported: 9, Found: 9, Sessions: 5, Deleted: 5, Period: load.Period{VisibilityLag: flawless().Links[0].VisibilityLag}},
 		}
 		c.spoil(f)

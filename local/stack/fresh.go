@@ -38,7 +38,8 @@ func (s *Stack) StartTemporaryStack(ctx context.Context, world *topology.Topolog
 	if err != nil {
 		return nil, err
 	}
-	if fresh.PostgresTemplateDir, fresh.UseAllCPUs = s.PostgresTemplateDir, s.UseAllCPUs; s.UseTmpfsDisks {
+	fresh.PostgresTemplateDir, fresh.UseAllCPUs, fresh.SoftMemoryLimit = s.PostgresTemplateDir, s.UseAllCPUs, s.SoftMemoryLimit
+	if s.UseTmpfsDisks {
 		err = fresh.mountDisks(ctx)
 	}
 	if err == nil {

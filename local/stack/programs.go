@@ -100,5 +100,8 @@ func (s *Stack) withGoRuntimeDefaults(env []string) []string {
 	if !s.UseAllCPUs && len(s.Topology().Regions) > 1 {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}
+	if s.SoftMemoryLimit > 0 {
+		defaults = append(defaults, fmt.Sprint("GOMEMLIMIT=", s.SoftMemoryLimit))
+	}
 	return append(defaults, env...) // exec.Cmd uses the last value of a duplicate variable
 }

@@ -32,6 +32,8 @@ type Stack struct {
 	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them if there
 	// are several regions.
 	UseAllCPUs bool
+	// SoftMemoryLimit is the GOMEMLIMIT of each Go process in bytes, or 0 for none.
+	SoftMemoryLimit int64
 
 	postgresInstallMu sync.Mutex // serializes the search for Postgres, which may install it
 	runningCopy       atomic.Pointer[treeCopy]
@@ -61,7 +63,7 @@ func (s *Stack) withCurrentTopology() (*Stack, error) {
 	if bytes.Equal(now.topologyText, s.topologyText) {
 		return s, nil
 	}
-	now.PostgresTemplateDir, now.UseTmpfsDisks, now.UseAllCPUs = s.PostgresTemplateDir, s.UseTmpfsDisks, s.UseAllCPUs
+	now.PostgresTemplateDir, now.UseTmpfsDisks, now.UseAllCPUs, now.SoftMemoryLimit = s.PostgresTemplateDir, s.UseTmpfsDisks, s.UseAllCPUs, s.SoftMemoryLimit
 	return now, nil
 }
 
