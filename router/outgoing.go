@@ -7,7 +7,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
 const (
@@ -41,9 +40,6 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	}
 	if t.shortVectorWait {
 		b = appendHeaderField(b, "Prefer", shortVectorWaitPreference)
-	}
-	if length > httpserver.MaxUnbudgetedBodyBytes {
-		b = appendHeaderField(b, "Via", httpserver.RouterVia)
 	}
 	if length > 0 || !r.IsGet() && !r.IsHead() {
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(length), 10), "\r\n"...)

@@ -14,8 +14,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus/testutil"
-
-	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
 // connect returns a connection to the router, for ten seconds.
@@ -95,19 +93,6 @@ func TestProxy_Headers(t *testing.T) {
 	if resp.StatusCode != 201 || h.Get("X-Served-By") != "us" || h.Get("X-Routed-By") != "us" ||
 		h.Get("Keep-Alive") != "" || len(h["X-Twice"]) != 2 {
 		t.Errorf("response: %d %v", resp.StatusCode, h)
-	}
-}
-
-// By this header, a region knows that the router has delayed the client's retries already.
-func TestProxy_MarksLargeBodies(t *testing.T) {
-	s := newStage(t)
-	s.region["us"].set(func(a *actor) {
-		a.handler = func(w http.ResponseWriter, r *http.Request) { w.Header()["X-Via"] = r.Header["Via"] }
-	})
-	body := strings.Repeat("1", httpserver.MaxUnbudgetedBodyBytes+1)
-	resp, _ := s.raw(fmt.Sprintf("PUT /profile/a HTTP/1.1\r\nHost: h\r\nVia: 1.1 cdn\r\nContent-Length: %d\r\n\r\n%s", len(body), body))
-	if diff := cmp.Diff([]string{"1.1 cdn", httpserver.RouterVia}, resp.Header["X-Via"]); diff != "" {
-		t.Errorf("Via (-want +got):\n%s", diff)
 	}
 }
 

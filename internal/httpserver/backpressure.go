@@ -1,22 +1,20 @@
 package httpserver
 
 import (
-	"slices"
+	"net"
+	"net/netip"
+	"sync"
 	"time"
 
 	"github.com/valyala/fasthttp"
 )
-
-// RouterVia is the value of the Via header that a router adds to the requests that it forwards with a body of more
-// than MaxUnbudgetedBodyBytes.
-const RouterVia = "1.1 pangea-router"
 
 const (
 	// pausedBytesPerSecond converts the size of all paused bodies into the length of the next pause.
 	pausedBytesPerSecond = 32 << 20
 	// maxPause is below a third of a router's timeout, so that a router can still retry a write in another region.
 	maxPause = 3 * time.Second
-	// retryPeriod is how long after a 503 the first request of a new connection counts as a retry.
+	// retryPeriod is the longest time for which a closed connection's 503 is remembered.
 	retryPeriod = time.Second
 )
 
@@ -28,26 +26,55 @@ func (c *conn) pauseAfterRefusal(req *fasthttp.RequestCtx) {
 	if length == chunkedLength {
 		length = smallBodyLimit
 	}
-	if c != nil && length > MaxUnbudgetedBodyBytes && c.mayBeRetry(req) {
+	if c != nil && length > MaxUnbudgetedBodyBytes && c.mayBeRetry() {
 		c.listener.pause(min(length, smallBodyLimit)) // One large body must not delay all others.
 	}
 }
 
-// mayBeRetry reports whether req follows a 503. A client without keep-alive retries on a new connection, so any recent
-// 503 counts for the first request. A router has delayed its own clients already, and a second pause could exceed its timeout.
-func (c *conn) mayBeRetry(req *fasthttp.RequestCtx) bool {
-	if c.lastStatus != 0 {
-		return c.lastStatus == fasthttp.StatusServiceUnavailable
-	}
-	return time.Since(time.Unix(0, c.listener.lastRefusalAt.Load())) < retryPeriod &&
-		!slices.ContainsFunc(req.Request.Header.PeekAll("Via"), func(via []byte) bool { return string(via) == RouterVia })
+// mayBeRetry reports whether the current request follows a 503, on this connection or on one that it replaces.
+func (c *conn) mayBeRetry() bool {
+	status := c.lastStatus.Load()
+	return status == fasthttp.StatusServiceUnavailable || status == 0 && c.listener.refusedClients.takeClose(c)
 }
 
-// recordStatus records the status of the connection's latest response.
-func (c *conn) recordStatus(status int) {
-	if c.lastStatus = status; status == fasthttp.StatusServiceUnavailable {
-		c.listener.lastRefusalAt.Store(time.Now().UnixNano())
+// refusedClients counts, by client address, the connections that were closed after a 503. Each of them delays one new
+// connection, so a client without keep-alive waits like any other. A client that merely opens more connections, as a
+// router does, does not wait. It is safe for concurrent use.
+type refusedClients struct {
+	mu      sync.Mutex
+	resetAt time.Time
+	closed  map[netip.Addr]int
+}
+
+// recordClose counts c if its last response was a 503.
+func (r *refusedClients) recordClose(c *conn) {
+	if c.lastStatus.Load() != fasthttp.StatusServiceUnavailable {
+		return
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if time.Since(r.resetAt) >= retryPeriod {
+		r.resetAt, r.closed = time.Now(), map[netip.Addr]int{}
+	}
+	r.closed[c.clientAddr()]++
+}
+
+// takeClose reports whether the client of c has recently closed a refused connection, and then forgets that one.
+func (r *refusedClients) takeClose(c *conn) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	addr := c.clientAddr()
+	if time.Since(r.resetAt) >= retryPeriod || r.closed[addr] == 0 {
+		return false
+	}
+	r.closed[addr]--
+	return true
+}
+
+// clientAddr returns the client's IP address, or the zero value if the connection does not use TCP.
+func (c *conn) clientAddr() netip.Addr {
+	remote, _ := c.rawConn.RemoteAddr().(*net.TCPAddr)
+	return remote.AddrPort().Addr()
 }
 
 // pause delays the reader of n bytes. The delay grows with the bytes of all paused readers, and is negligible while

@@ -75,7 +75,7 @@ func (s *Server) handle(req *fasthttp.RequestCtx) {
 	} else {
 		s.Handler(req)
 	}
-	c.recordStatus(req.Response.StatusCode())
+	c.lastStatus.Store(int64(req.Response.StatusCode()))
 	if c.overConnLimit || c.listener.keepAliveOff.Load() {
 		req.SetConnectionClose()
 	}

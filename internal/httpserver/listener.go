@@ -37,8 +37,8 @@ type listener struct {
 	largeBodyBytes atomic.Int64    // the memory reserved for large bodies
 	smallBodyBytes atomic.Int64    // the memory reserved for small bodies
 	pausedBytes    atomic.Int64    // the size of the bodies whose reading is paused
-	lastRefusalAt  atomic.Int64    // when the latest 503 was sent, in Unix nanoseconds
 	keepAliveOff   atomic.Bool     // each response closes its connection
+	refusedClients refusedClients
 
 	mu             sync.Mutex
 	openConns      map[*conn]struct{}
@@ -52,11 +52,11 @@ type conn struct {
 	rawConn                    net.Conn     // the accepted connection without wrappers; safe for concurrent reads
 	socket                     *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
 	listener                   *listener
-	receivedData               bool        // the client has sent at least one byte
-	sawEOF                     bool        // the client has closed its side of the connection
-	lastFullyReadRequestNumber uint64      // the number of the last request whose body was read completely
-	lastStatus                 int         // the status of the previous response, or 0
-	clientMayStillBeSending    atomic.Bool // the client may still be sending its last request
+	receivedData               bool         // the client has sent at least one byte
+	sawEOF                     bool         // the client has closed its side of the connection
+	lastFullyReadRequestNumber uint64       // the number of the last request whose body was read completely
+	lastStatus                 atomic.Int64 // the status of the previous response, or 0
+	clientMayStillBeSending    atomic.Bool  // the client may still be sending its last request
 	closeOnce                  sync.Once
 
 	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
@@ -149,6 +149,7 @@ func (c *conn) Read(p []byte) (int, error) {
 // Close implements net.Conn. The server calls it when it is done with the connection.
 func (c *conn) Close() error {
 	c.closeOnce.Do(func() {
+		c.listener.refusedClients.recordClose(c)
 		half, ok := c.rawConn.(interface{ CloseWrite() error })
 		if ok && c.clientMayStillBeSending.Load() && half.CloseWrite() == nil {
 			go c.lingerAndClose()
