@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/watchdog"
@@ -40,7 +41,7 @@ type Store interface {
 // Writer is the region's writer. Its methods are documented in package writer.
 type Writer interface {
 	DoInBackground(ctx context.Context, writes []region.Write) ([]region.Result, []error)
-	Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took, nextSlice time.Duration, err error)
+	Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took time.Duration, nextSlice schedule.Budget, err error)
 }
 
 // Config holds the dependencies and settings of a Collector. It must not change after New.

@@ -40,7 +40,7 @@ func (w *txRunner) transact(ctx context.Context, rows *state.Rows, change func(*
 	})
 	w.rowCost.Observe(changes, took)
 	// After a small transaction the next may come much later, when requests have returned.
-	w.rowLimit = max(minRowsPerTx, min(w.rowCost.Rows(nextSlice), max(4*changes, initialRowsPerTx), maxRowsPerTx))
+	w.rowLimit = max(minRowsPerTx, min(nextSlice.Rows(w.rowCost), max(4*changes, initialRowsPerTx), maxRowsPerTx))
 	w.changedRows += changes
 	return err
 }

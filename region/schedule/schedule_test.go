@@ -256,3 +256,19 @@ func TestNext_MergesGoAheadOfOtherBulkWorkForALimitedTime(t *testing.T) {
 		}
 	}
 }
+
+// The garbage collector's jobs measure their own rows, which on a busy machine seem to take 1 ms each.
+func TestBudget_GrowsWithTheClientsAtAnyCost(t *testing.T) {
+	var s Scheduler
+	var cost RowCost
+	for range 50 {
+		cost.Observe(50, 50*ms)
+	}
+	now := time.Unix(1e9, 0)
+	s.Record(Transaction{Start: now.Add(-100 * ms), End: now, Rows: 400, ExpectedRequests: 400})
+	for kind, want := range map[Kind]int{Garbage: maxRowsForClients, IndexBuilds: MinRows} {
+		if rows := s.Budget(kind, now).Rows(cost); rows != want {
+			t.Errorf("a slice of %s has %d rows, want %d", kind, rows, want)
+		}
+	}
+}

@@ -24,8 +24,43 @@ const (
 	maxPause         = time.Second
 )
 
-// Slice returns how long the next transaction of the bulk work k should take, beyond the fixed cost of a commit.
-func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
+// Budget is the size that the next slice of some bulk work may have.
+type Budget struct {
+	duration time.Duration // beyond the fixed cost of a commit
+	// On a busy machine, even the smallest transaction takes longer than duration. The slice therefore has at least
+	// minRows, as far as they fit into maxDuration. Without that limit, the requests that arrive during a long slice would
+	// make the next one longer still.
+	minRows     int
+	maxDuration time.Duration
+}
+
+// Rows returns how many rows of the given cost the slice should have.
+func (b Budget) Rows(cost RowCost) int {
+	return max(cost.Rows(b.duration), min(b.minRows, cost.Rows(b.maxDuration)))
+}
+
+// Budget returns the size of the next slice of the bulk work k.
+func (s *Scheduler) Budget(k Kind, now time.Time) Budget {
+	b := Budget{duration: s.sliceDuration(k, now), maxDuration: min(maxSlicePerCommit*s.last[Requests].took(), maxSlice)}
+	switch k {
+	case Merges:
+		b.minRows = s.peerRows()
+	case Garbage, Batches:
+		b.minRows = min(s.last[Requests].ExpectedRequests, maxRowsForClients)
+	}
+	return b
+}
+
+// Rows returns how many rows the next slice of the bulk work k should have, at the cost of its earlier slices.
+func (s *Scheduler) Rows(k Kind, now time.Time) int {
+	rows := s.Budget(k, now).Rows(s.rowCosts[k])
+	if k == Merges {
+		return max(rows, s.SmallMergeRows(), s.mergeDebt.rows(s.rowCosts[k]))
+	}
+	return rows
+}
+
+func (s *Scheduler) sliceDuration(k Kind, now time.Time) time.Duration {
 	requests, fixed := s.last[Requests], s.fixedCost.estimate()
 	beside := min(requests.took()-fixed, time.Duration(requests.Rows)*maxCPUPerRow/4)
 	if k == Merges { // Among three regions, the peers write twice as much as this one.
@@ -33,25 +68,6 @@ func (s *Scheduler) Slice(k Kind, now time.Time) time.Duration {
 	}
 	idle := min(now.Sub(requests.End)/idleTimePerSlice, max(maxIdleSlice, 4*fixed))
 	return min(scale(max(minSlice, fixed/2+max(0, beside), idle), 1+s.pressure(k)), maxSlice)
-}
-
-// Rows returns how many rows the next transaction of the bulk work k should have. On a busy machine, even the smallest
-// transaction takes as long as a slice should, so the rows also grow with the commits of requests.
-func (s *Scheduler) Rows(k Kind, now time.Time) int {
-	rows := s.rowCosts[k].Rows(s.Slice(k, now))
-	switch k {
-	case Merges:
-		return max(rows, s.SmallMergeRows(), min(s.peerRows(), s.maxRowsBeside(k)), s.mergeDebt.rows(s.rowCosts[k]))
-	case Garbage, Batches:
-		return max(rows, min(s.last[Requests].ExpectedRequests, maxRowsForClients, s.maxRowsBeside(k)))
-	}
-	return rows
-}
-
-// maxRowsBeside limits a slice by the time of the last commit of requests. Otherwise the requests that arrive during a
-// long slice would make the next one longer still.
-func (s *Scheduler) maxRowsBeside(k Kind) int {
-	return s.rowCosts[k].Rows(min(maxSlicePerCommit*s.last[Requests].took(), maxSlice))
 }
 
 // SmallMergeRows returns the size up to which a merge may join a commit of requests. Such a merge is never divided.

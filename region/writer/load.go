@@ -9,17 +9,21 @@ import (
 	"github.com/pangea-db/pangea/region/schedule"
 )
 
-// toleratedMergeLag is the age of a log's backlog from which its growth counts. It exceeds the lag at which a peer
-// slows its own batches.
-const toleratedMergeLag = 3 * time.Second
+const (
+	// toleratedMergeLag is the age of a log's backlog from which its growth counts. It exceeds the lag at which a peer
+	// slows its own batches.
+	toleratedMergeLag = 3 * time.Second
+	// logOutageAfter is the time without an applied entry after which a log counts as cut off or blocked. It spans several
+	// ticks, because a saturated region may apply a log only every few seconds.
+	logOutageAfter = 5 * time.Second
+)
 
 // loadMeter measures how the writer spends its time between two ticks.
 type loadMeter struct {
-	since   time.Time
-	kinds   [schedule.NumKinds]kindLoad
-	applied crdt.Vector // the applied vector at the last tick
-	trends  map[crdt.Origin]schedule.Trend
-	status  atomic.Pointer[[]region.WorkStatus]
+	since  time.Time
+	kinds  [schedule.NumKinds]kindLoad
+	trends map[crdt.Origin]schedule.Trend
+	status atomic.Pointer[[]region.WorkStatus]
 }
 
 type kindLoad struct {
@@ -72,22 +76,23 @@ func (w *Writer) backlog(kind schedule.Kind) schedule.Backlog {
 	case schedule.Requests, schedule.Batches:
 		return schedule.Backlog{Size: w.queues.waitingWrites(kind)}
 	case schedule.Merges:
-		return w.mergeBacklog()
+		return w.load.mergeBacklog(w.tracker.View().Lag(), w.unappliedQueues)
 	}
 	return w.cfg.BackgroundBacklog(kind)
 }
 
 // mergeBacklog returns the writes of peers that are not applied here. Growth counts only for logs that are being applied.
-func (w *Writer) mergeBacklog() (sum schedule.Backlog) {
+func (m *loadMeter) mergeBacklog(lags map[crdt.Origin]region.Lag, queues map[crdt.Origin]*unappliedQueue) (sum schedule.Backlog) {
 	trends := map[crdt.Origin]schedule.Trend{}
-	for log, lag := range w.tracker.View().Lag() {
+	for log, lag := range lags {
 		backlog := schedule.Backlog{Size: int(lag.Writes)}
-		if trend := w.load.trends[log]; lag.Age > toleratedMergeLag && w.applied[log] > w.load.applied[log] {
+		isBeingApplied := queues[log] != nil && time.Since(queues[log].lastAppliedAt) < logOutageAfter
+		if trend := m.trends[log]; lag.Age > toleratedMergeLag && isBeingApplied {
 			backlog = trend.Observe(backlog.Size)
 			trends[log] = trend
 		}
 		sum = sum.Plus(backlog)
 	}
-	w.load.trends, w.load.applied = trends, w.applied
+	m.trends = trends
 	return sum
 }

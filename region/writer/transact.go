@@ -15,23 +15,23 @@ type task struct {
 	rows   *state.Rows
 	change func(*state.Tx) (floor crdt.Stamp, commit bool)
 
-	took, nextSlice time.Duration
-	err             error
+	took      time.Duration
+	nextSlice schedule.Budget
+	err       error
 }
 
 // Transact changes rows locally without writing a log entry. It loads rows, calls the function change, and commits if
 // that returns true. change also returns floor, the highest timestamp of the tombstones that it has removed.
 //
-// Requests wait meanwhile, so the caller must size its transactions by the results: took is the time of this one, and
-// nextSlice is what the next one should take. Both exclude the fixed cost of a commit. Only Config.RunInBackground may
-// call Transact.
-func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took, nextSlice time.Duration, err error) {
+// Requests wait meanwhile, so the caller must size its transactions by the results: took is the time of this one beyond
+// the fixed cost of a commit, and nextSlice is the budget of the next. Only Config.RunInBackground may call Transact.
+func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Tx) (floor crdt.Stamp, commit bool)) (took time.Duration, nextSlice schedule.Budget, err error) {
 	r := &request{kind: schedule.Garbage, task: &task{rows: rows, change: change}, done: make(chan struct{}), admittedAt: time.Now()}
 	if rows.IndexChange != nil && !rows.IndexChange.Build.Done {
 		r.kind = schedule.IndexBuilds
 	}
 	if w.store.Prefetch(ctx, true, rows.Accesses); ctx.Err() != nil {
-		return 0, 0, ctx.Err()
+		return 0, schedule.Budget{}, ctx.Err()
 	}
 	w.queues.push(r)
 	<-r.done // The end of the session fails a task that is still queued.
@@ -47,7 +47,7 @@ func (w *Writer) runTask(ctx context.Context, r *request) (broken error) {
 		done.Committed, err = w.commitTask(ctx, t)
 		return err
 	})
-	t.took, t.nextSlice = w.recordTransaction(done), w.scheduler.Slice(r.kind, time.Now())
+	t.took, t.nextSlice = w.recordTransaction(done), w.scheduler.Budget(r.kind, time.Now())
 	return broken
 }
 
