@@ -109,8 +109,8 @@ func (l *Lab) UseSmallDisks() { l.stack.UseTmpfsDisks = true }
 // UseAllProcessors lets the processes of clusters started later use all processors.
 func (l *Lab) UseAllProcessors() { l.stack.UseAllCPUs = true }
 
-// SetSoftMemoryLimit sets the GOMEMLIMIT of the processes of each fresh stack that starts afterwards.
-func (l *Lab) SetSoftMemoryLimit(bytes int64) { l.stack.SoftMemoryLimit = bytes }
+// SetGCPercent sets the GOGC of the processes of each fresh stack that starts afterwards.
+func (l *Lab) SetGCPercent(percent int) { l.stack.GCPercent = percent }
 
 // BaseTopology returns the topology from the user's topology.yaml.
 func (l *Lab) BaseTopology() *topology.Topology { return l.stack.Topology() }

@@ -72,8 +72,8 @@ func describeUsers(r *report.Record, f *findings) {
 	r.Description += fmt.Sprintf("\n\nFrom %v on, `pangea import` added the prefs of new users for %v, as fast as it could, and expiring records were written. "+
 		"The slopes of lag and memory omit the shaded time, until %v. Percentiles and the highest memory include it.",
 		from.Round(time.Second), (f.Bulk.Period.To - from).Round(time.Second), to.Round(time.Second))
-	if f.SoftMemoryLimit > 0 {
-		r.Description += fmt.Sprintf("\n\nThe regions had a `GOMEMLIMIT` of %s.", formatMegabytes(f.SoftMemoryLimit))
+	if f.GCPercent > 0 {
+		r.Description += fmt.Sprintf("\n\nThe regions had `GOGC=%.0f`.", f.GCPercent)
 	}
 	for i := range r.Charts {
 		r.Charts[i].Bands = []report.Band{{Name: "import, expiries", From: from.Seconds(), To: to.Seconds()}}

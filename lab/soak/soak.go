@@ -7,7 +7,6 @@ package soak
 import (
 	"context"
 	"errors"
-	"math"
 	"time"
 
 	"github.com/urfave/cli/v3"
@@ -36,15 +35,15 @@ its 95 % interval), nor the memory of a region by more than 5 %; all regions hav
 all 2 s after the load; a region takes no more than -memory; their digests are equal.
 Writes must be visible elsewhere within 1 s (p50) and 3 s (p99), during the import too.
 With -users, every read must find its record, and the import and the expiries complete.
-The regions of a fresh stack then have five sixths of -memory as their GOMEMLIMIT. That
-would hide a leak, so their live heap must not rise by more than 5 % either.
+The live heap must not rise by more than 5 % either. The regions of a fresh stack then
+have GOGC=100, as in a deployment.
 
 For example: pangea exp soak -users 2500000 -connections 512, or pangea exp soak -rate 12000 -name soak-12000`
 
 const defaultRateWithUsers = 3000
 
-// softLimitShare is the part of the flag -memory that becomes GOMEMLIMIT. The rest is for the program's code.
-const softLimitShare = 5.0 / 6
+// deploymentGCPercent is Go's default for GOGC, which the packages and the chart keep.
+const deploymentGCPercent = 100
 
 // Experiment returns the soak test.
 func Experiment() experiment.Experiment {
@@ -74,8 +73,8 @@ type findings struct {
 	Difference string        `json:"difference"` // how the regions' final states differ
 	// Problems counts the error responses of all regions since they started, by problem type.
 	Problems map[string]int `json:"problems,omitempty"`
-	// SoftMemoryLimit is the highest GOMEMLIMIT that a region reports, in bytes, or 0 if none has one.
-	SoftMemoryLimit float64 `json:"soft_memory_limit,omitempty"`
+	// GCPercent is the highest GOGC that a region reports.
+	GCPercent float64 `json:"gc_percent,omitempty"`
 
 	// These fields are set only with the flag -users.
 	Users int                `json:"users,omitempty"`
@@ -91,7 +90,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	f, world := &findings{Users: l.Int("users"), Running: l.Bool("running")}, l.BaseTopology()
 	if f.Users > 0 && !f.Running {
 		world = withCityIndex(world)
-		l.SetSoftMemoryLimit(int64(l.Float("memory") * 1e6 * softLimitShare))
+		l.SetGCPercent(deploymentGCPercent)
 	}
 	if err := l.WithWorld(ctx, world, func(w *experiment.World) error { return f.measure(ctx, w, writes) }); err != nil {
 		return err
@@ -132,7 +131,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	return nil
 }
 
-// readFinalMetrics sets Problems and SoftMemoryLimit. It omits a region that does not respond.
+// readFinalMetrics sets Problems and GCPercent. It omits a region that does not respond.
 func (f *findings) readFinalMetrics(w *experiment.World) {
 	f.Problems = map[string]int{}
 	for _, c := range w.Regions {
@@ -142,10 +141,8 @@ func (f *findings) readFinalMetrics(w *experiment.World) {
 				f.Problems[scrape.Label(m, "problem")] += n
 			}
 		}
-		for _, m := range metrics["go_gc_gomemlimit_bytes"].GetMetric() {
-			if limit := m.GetGauge().GetValue(); limit < math.MaxInt64 {
-				f.SoftMemoryLimit = max(f.SoftMemoryLimit, limit)
-			}
+		for _, m := range metrics["go_gc_gogc_percent"].GetMetric() {
+			f.GCPercent = max(f.GCPercent, m.GetGauge().GetValue())
 		}
 	}
 }

@@ -38,7 +38,7 @@ func (s *Stack) StartTemporaryStack(ctx context.Context, world *topology.Topolog
 	if err != nil {
 		return nil, err
 	}
-	fresh.PostgresTemplateDir, fresh.UseAllCPUs, fresh.SoftMemoryLimit = s.PostgresTemplateDir, s.UseAllCPUs, s.SoftMemoryLimit
+	fresh.PostgresTemplateDir, fresh.UseAllCPUs, fresh.GCPercent = s.PostgresTemplateDir, s.UseAllCPUs, s.GCPercent
 	if s.UseTmpfsDisks {
 		err = fresh.mountDisks(ctx)
 	}

@@ -32,8 +32,8 @@ type Stack struct {
 	// UseAllCPUs lets each process use all CPUs. By default, GOMAXPROCS limits each process to half of them if there
 	// are several regions.
 	UseAllCPUs bool
-	// SoftMemoryLimit is the GOMEMLIMIT of each Go process in bytes, or 0 for none.
-	SoftMemoryLimit int64
+	// GCPercent is the GOGC of each Go process. It defaults to 300.
+	GCPercent int
 
 	postgresInstallMu sync.Mutex // serializes the search for Postgres, which may install it
 	runningCopy       atomic.Pointer[treeCopy]
@@ -63,7 +63,7 @@ func (s *Stack) withCurrentTopology() (*Stack, error) {
 	if bytes.Equal(now.topologyText, s.topologyText) {
 		return s, nil
 	}
-	now.PostgresTemplateDir, now.UseTmpfsDisks, now.UseAllCPUs, now.SoftMemoryLimit = s.PostgresTemplateDir, s.UseTmpfsDisks, s.UseAllCPUs, s.SoftMemoryLimit
+	now.PostgresTemplateDir, now.UseTmpfsDisks, now.UseAllCPUs, now.GCPercent = s.PostgresTemplateDir, s.UseTmpfsDisks, s.UseAllCPUs, s.GCPercent
 	return now, nil
 }
 
