@@ -38,8 +38,8 @@ func (c *conn) mayBeRetry() bool {
 }
 
 // refusedClients counts, by client address, the connections that were closed after a 503. Each of them delays one new
-// connection, so a client without keep-alive waits like any other. A client that merely opens more connections, as a
-// router does, does not wait. It is safe for concurrent use.
+// connection, so a client waits as often as if it had kept the first. A client that merely opens more connections, as a
+// busy router does, does not wait. It is safe for concurrent use.
 type refusedClients struct {
 	mu      sync.Mutex
 	resetAt time.Time

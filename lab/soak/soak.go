@@ -36,7 +36,7 @@ all 2 s after the load; a region takes no more than -memory; their digests are e
 Writes must be visible elsewhere within 1 s (p50) and 3 s (p99), during the import too.
 With -users, every read must find its record, and the import and the expiries complete.
 The live heap must not rise by more than 5 % either. The regions of a fresh stack then
-have GOGC=100, as in a deployment.
+have GOGC=100, as in a deployment, unless the environment sets it.
 
 For example: pangea exp soak -users 2500000 -connections 512, or pangea exp soak -rate 12000 -name soak-12000`
 

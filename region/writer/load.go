@@ -13,8 +13,8 @@ const (
 	// toleratedMergeLag is the age of a log's backlog from which its growth counts. It exceeds the lag at which a peer
 	// slows its own batches.
 	toleratedMergeLag = 3 * time.Second
-	// logOutageAfter is the time without an applied entry after which a log counts as cut off or blocked. It spans several
-	// ticks, because a saturated region may apply a log only every few seconds.
+	// logOutageAfter is the time without an applied entry after which a log's trend is forgotten. It spans several ticks,
+	// because a saturated region may apply a log only every few seconds.
 	logOutageAfter = 5 * time.Second
 )
 
@@ -86,8 +86,12 @@ func (m *loadMeter) mergeBacklog(lags map[crdt.Origin]region.Lag, queues map[crd
 	trends := map[crdt.Origin]schedule.Trend{}
 	for log, lag := range lags {
 		backlog := schedule.Backlog{Size: int(lag.Writes)}
-		isBeingApplied := queues[log] != nil && time.Since(queues[log].lastAppliedAt) < logOutageAfter
-		if trend := m.trends[log]; lag.Age > toleratedMergeLag && isBeingApplied {
+		trend, hasTrend := m.trends[log]
+		mustProgressSince := m.since // A trend that began during an outage would count the whole backlog as growth.
+		if hasTrend {
+			mustProgressSince = m.since.Add(-logOutageAfter)
+		}
+		if q := queues[log]; lag.Age > toleratedMergeLag && q != nil && q.lastAppliedAt.After(mustProgressSince) {
 			backlog = trend.Observe(backlog.Size)
 			trends[log] = trend
 		}
