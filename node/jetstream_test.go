@@ -172,11 +172,14 @@ func onStream(t testing.TB, w *regiontest.World, name string, do func(context.Co
 	if err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Timeout)
 	defer cancel()
-	_ = poll.Until(ctx, 50*time.Millisecond, func() (bool, error) { // a region serves before it has a stream
-		err = do(ctx, js)
-		return !errors.Is(err, jetstream.ErrStreamNotFound), nil
+	// A region serves before it has a stream, and a request can time out while a busy region rebuilds that.
+	_ = poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
+		attempt, cancel := context.WithTimeout(ctx, 3*time.Second)
+		defer cancel()
+		err = do(attempt, js)
+		return !errors.Is(err, jetstream.ErrStreamNotFound) && !errors.Is(err, context.DeadlineExceeded), nil
 	})
 	if err != nil {
 		t.Fatalf("change the stream of %s: %v", name, err)
