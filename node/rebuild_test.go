@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"errors"
+	"fmt"
 	"log/slog"
 	"testing"
 
@@ -41,7 +42,13 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 			w.WaitConverged(t)
 			exec("drop trigger keep on idempotency")
 			waitErasure(t, w, "us", path, "status", "done")
-			inStream(t, w, w.Status(t, "us").Head.Seq)
+			regiontest.Eventually(t, regiontest.Timeout, func() string { // The log may still grow, so each attempt reads its head.
+				head := w.Status(t, "us").Head.Seq
+				if next := metric(t, w, "us", "pangea_shipper_next_seq"); uint64(next) != head+1 {
+					return fmt.Sprintf("the stream of us waits for entry %v, and its log ends at %d", next, head)
+				}
+				return ""
+			})
 			if n := marks(t, w, "us"); n > 0 {
 				t.Errorf("us has the mark in %d places", n)
 			}
