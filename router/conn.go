@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -18,6 +19,9 @@ import (
 // maxResponseHeaderBytes limits a region's status line and headers, which may include a long version vector.
 const maxResponseHeaderBytes = 16 << 10
 
+// lateReadTimeout is the further time for reading a response that has arrived when the deadline is noticed.
+const lateReadTimeout = time.Second
+
 // conn is one connection to a region, used by one request at a time.
 type conn struct {
 	net.Conn         // the socket, or TLS over it
@@ -26,6 +30,7 @@ type conn struct {
 	requestRetryable bool           // the current request may be retried in another region
 	movableRead      atomic.Bool    // the current request is a read that another region may serve
 	roundTripAborted bool           // the router has aborted the current round trip
+	deadlineExtended bool           // the current round trip has been given lateReadTimeout
 	writeErr         error          // the error that interrupted writing the request
 	sawEOF           bool           // Read has returned io.EOF
 	pendingEOF       bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
@@ -39,9 +44,15 @@ func newConn(dialed net.Conn) *conn {
 	return c
 }
 
-// Read implements io.Reader.
+// Read implements io.Reader. After the deadline, it still reads a response that has arrived, because an overloaded
+// router may reach a connection seconds late.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && !c.deadlineExtended && !c.socket.NothingToRead() {
+		c.deadlineExtended = true
+		_ = c.SetDeadline(time.Now().Add(lateReadTimeout)) // fails only if c is closed, which the read will report
+		n, err = c.Conn.Read(p)
+	}
 	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
 		c.pendingEOF = err != nil
 		return n, nil

@@ -40,10 +40,6 @@ func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, err
 
 // dialConn opens a connection and begins a round trip on it. The caller must have acquired the semaphore dialSlots.
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
-//
-// If connecting takes over half of the time until deadline, the request would probably time out. dialConn then returns
-// errOverloaded, and closes the connection. A region soon closes one without a first request, and a write that was sent
-// at that moment would have an unknown outcome.
 func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error) {
 	begun := time.Now()
 	defer func() { time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots }) }()
@@ -56,13 +52,8 @@ func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error)
 	c, err := u.beginRoundTrip(newConn(dialed), deadline, safeToRetry)
 	if err != nil {
 		dialed.Close()
-		return nil, err
 	}
-	if time.Since(begun) > time.Until(deadline) {
-		u.endRoundTrip(c, false)
-		return nil, errOverloaded
-	}
-	return c, nil
+	return c, err
 }
 
 // beginRoundTrip prepares the connection c for one request and response. If c is nil, it takes an idle connection from
@@ -80,7 +71,7 @@ func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safeToRetry bool)
 		u.idle = slices.Delete(u.idle, last, last+1)
 	}
 	if c != nil {
-		c.requestRetryable, c.roundTripAborted = safeToRetry, false
+		c.requestRetryable, c.roundTripAborted, c.deadlineExtended = safeToRetry, false, false
 		c.movableRead.Store(false)
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}

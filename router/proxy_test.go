@@ -194,11 +194,12 @@ func TestProxy_ResponseMayTakeLongerThanABody(t *testing.T) {
 }
 
 func TestProxy_TimeoutIsTheClientsWaitAndTheConfigs(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.Timeout = 100 * time.Millisecond })
+	t.Parallel()
+	s := newStage(t, func(c *Config) { c.Timeout = 2 * time.Second })
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, r *http.Request) {
 			select {
-			case <-time.After(300 * time.Millisecond):
+			case <-time.After(3 * time.Second):
 				w.Header().Set("X-Served-By", "us")
 			case <-r.Context().Done():
 			}

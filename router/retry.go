@@ -11,6 +11,7 @@ import (
 // if no region could be tried.
 func (f *proxyRequest) tryRegions() *response {
 	var best *response
+	var minTimeLeft time.Duration
 	for {
 		t, ok := f.table.pickRegion(f.preferredRegion, f.triedRegions)
 		if !ok {
@@ -31,6 +32,9 @@ func (f *proxyRequest) tryRegions() *response {
 			t.minVector = nil // The region cannot catch up, and its pinned records do not depend on that.
 		}
 		t.shortVectorWait = best != nil && best.outcome == outcomeNotCaughtUp && !f.hasRequestedWait
+		// Waiting for a connection, a handshake or a processor may take a third of the remaining time. A request that is
+		// sent later would probably time out, and a write would then have an unknown outcome.
+		f.sendBy = f.deadline.Add(-max(minTimeLeft, time.Until(f.deadline)*2/3))
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
@@ -39,7 +43,7 @@ func (f *proxyRequest) tryRegions() *response {
 		}
 		again = again && !f.staysWithBusyRegion(a) && (ended != outcomeNotCaughtUp || f.preferRegionWithWrites(a))
 		best = f.selectResponse(best, a)
-		if !again || time.Until(f.deadline) < f.minTimeForRetry(ended) {
+		if minTimeLeft = f.minTimeForRetry(ended); !again || time.Until(f.deadline) < minTimeLeft {
 			return best
 		}
 		f.metrics.retries[ended].Inc()
@@ -76,7 +80,7 @@ func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
 	return busy && f.isConditionalWrite()
 }
 
-// minTimeForRetry returns how much time must remain for a retry. A write that is retried too late would time out, which
+// minTimeForRetry returns how much time must remain when a retry is sent. A write that is retried too late would time out, which
 // turns a definite refusal into an unknown outcome. In an overloaded router, a late read would time out too.
 func (f *proxyRequest) minTimeForRetry(lastOutcome attemptOutcome) time.Duration {
 	switch {

@@ -36,7 +36,7 @@ func (u notSentError) Unwrap() error { return u.error }
 var errUnreachable = errors.New("does not respond in time")
 
 // errOverloaded means that a request was not sent, because too many requests to the region are in flight, or
-// because connecting took too long.
+// because too little of its timeout was left.
 var errOverloaded = fmt.Errorf("too many requests are in flight: %w", os.ErrDeadlineExceeded)
 
 // errConnClosed means that the region closed a connection before a request was written to it.
@@ -71,7 +71,7 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 }
 
 // sendRequest sends the encoded request, and returns the connection from which to read the response before deadline. If
-// f is not nil, it first checks that the region's build supports that request.
+// f is not nil, it first checks that the region's build supports that request, and that it is not too late to send it.
 func (u *upstream) sendRequest(request []byte, deadline time.Time, safeToRetry bool, f *proxyRequest) (*conn, error) {
 	if err := u.acquireSlot(deadline); err != nil {
 		return nil, notSentError{err}
@@ -82,8 +82,11 @@ func (u *upstream) sendRequest(request []byte, deadline time.Time, safeToRetry b
 			if err = u.send(c, request, f); err == nil {
 				return c, nil
 			}
-			u.endRoundTrip(c, errors.Is(err, errRegionBuildTooOld))
-			if errors.Is(err, errConnClosed) && !c.idleSince.IsZero() {
+			// A new connection is not kept for a later request. A region soon closes one without a first request, and a write
+			// that was sent at that moment would have an unknown outcome.
+			wasPooled := !c.idleSince.IsZero()
+			u.endRoundTrip(c, errors.Is(err, errRegionBuildTooOld) || errors.Is(err, errOverloaded) && wasPooled)
+			if errors.Is(err, errConnClosed) && wasPooled {
 				continue // the region closed the pooled connection while it was idle
 			}
 		}
@@ -98,6 +101,9 @@ func (u *upstream) send(c *conn, request []byte, f *proxyRequest) error {
 		c.movableRead.Store(f.readOnly && !f.needsOwnRegion())
 		if err := f.checkFormatSupported(u, c); err != nil {
 			return err
+		}
+		if time.Now().After(f.sendBy) {
+			return errOverloaded
 		}
 	}
 	if !c.sendIfUsable(request) {

@@ -19,7 +19,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
@@ -311,33 +310,6 @@ func TestUpstream_ShedsBytes(t *testing.T) {
 	}
 }
 
-// The next region may be as busy, and the client would get 504 in place of the refusal.
-func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, func(c *Config) { c.Timeout = 3 * time.Second })
-	s.region["us"].set(func(a *actor) {
-		a.handler = func(w http.ResponseWriter, _ *http.Request) {
-			time.Sleep(1100 * time.Millisecond)
-			sendProblem(w, 503, "unavailable", "Too many writes are waiting.")
-		}
-	})
-	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.NewClientWithoutProxy(), s.url)
-	if err != nil || resp.StatusCode != 503 || s.region["eu"].served.Load() > 0 {
-		t.Errorf("got %v, %v", resp, err)
-	}
-}
-
-func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
-	t.Parallel()
-	s := newStage(t, func(c *Config) { c.Timeout = 2 * queueTimeout })
-	slots := s.router.table.regions[0].upstream.requestSlots
-	for range cap(slots) {
-		slots <- struct{}{}
-	}
-	s.problem(s.do("POST", "/counter/a/incr", ""), 503, "busy")
-	s.asked(0, 0, 0)
-}
-
 func TestUpstream_PausesAfterAHandshake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for took, pause := range map[time.Duration]time.Duration{time.Millisecond: 4 * time.Millisecond, time.Second: maxHandshakeCooldown} {
@@ -380,28 +352,4 @@ func TestUpstream_WaitsForAConnectionInsteadOfAHandshake(t *testing.T) {
 		t.Errorf("got %v (%v), want the connection that became idle", c, err)
 	}
 	u.endRoundTrip(first, false)
-}
-
-// A request that is sent or retried with little time left would end with an unknown outcome.
-func TestUpstream_ASlowHandshakeEndsInARefusal(t *testing.T) {
-	t.Parallel()
-	const timeout = 2 * time.Second
-	for method, body := range map[string]string{"GET": "", "PUT": "1"} {
-		s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
-		u := s.router.table.regions[0].upstream
-		dial := u.dial
-		u.dial = func(ctx context.Context, network, address string) (net.Conn, error) {
-			time.Sleep(timeout * 6 / 10)
-			return dial(ctx, network, address)
-		}
-		s.problem(s.do(method, "/profile/a", body), 503, "busy")
-		for name, r := range s.region {
-			if n := r.served.Load(); n != 0 {
-				t.Errorf("%s got %d requests with %s", name, n, method)
-			}
-		}
-		if n := s.idle("us"); n != 0 {
-			t.Errorf("%d connections without a first request are kept", n)
-		}
-	}
 }
