@@ -22,6 +22,7 @@ type snapshotGatherer struct {
 	logGrowths         []logGrowth      // the recent growth of each region's current log
 	convergenceChecker *convergenceChecker
 	detector           changeDetector
+	linksTimeout       pollTimeout
 }
 
 func newSnapshotGatherer(cfg Config, top *topology.Topology) *snapshotGatherer {
@@ -39,9 +40,6 @@ func (g *snapshotGatherer) close() {
 	g.convergenceChecker.running.Wait()
 	g.client.CloseIdleConnections()
 }
-
-// snapshotGatherTimeout is how long regions, routers and toxiproxy may take to respond.
-const snapshotGatherTimeout = time.Second
 
 // gather polls all regions, routers and toxiproxy concurrently, and returns a snapshot.
 func (g *snapshotGatherer) gather(ctx context.Context) *Snapshot {
@@ -72,7 +70,11 @@ func (g *snapshotGatherer) fetchProxyLinks(ctx context.Context) ([]ProxyLink, st
 	if g.cfg.FetchProxyLinks == nil {
 		return nil, ""
 	}
-	proxyLinks, err := g.cfg.FetchProxyLinks(ctx)
+	var proxyLinks []ProxyLink
+	err := g.linksTimeout.run(ctx, func(ctx context.Context) (err error) {
+		proxyLinks, err = g.cfg.FetchProxyLinks(ctx)
+		return err
+	})
 	if err != nil {
 		return nil, err.Error()
 	}

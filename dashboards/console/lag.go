@@ -25,7 +25,7 @@ type logHeadHistory struct {
 const maxLogHeadHistory = 1800
 
 func (h *logHeadHistory) add(o crdt.Origin, now logHead) {
-	if o != h.origin {
+	if o != h.origin || len(h.heads) == 0 {
 		*h = logHeadHistory{origin: o, heads: []logHead{{}}}
 	}
 	if now.seq <= h.heads[len(h.heads)-1].seq {

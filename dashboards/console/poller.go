@@ -22,6 +22,8 @@ type regionPoller struct {
 	client        *http.Client
 	metricsWindow time.Duration
 
+	statusTimeout, metricsTimeout, routerTimeout pollTimeout
+
 	samples           metricsSampleWindow
 	lastConflictCount float64 // the region's conflict counter when conflicts were last listed; -1 initially
 	lastConflictID    int64   // the sequential id of the newest conflict fetched so far
@@ -42,10 +44,12 @@ type pollResult struct {
 func (s *regionPoller) poll(ctx context.Context) pollResult {
 	a := pollResult{router: Router{Region: s.region.Name}}
 	var wg sync.WaitGroup
-	wg.Go(func() { a.err = s.getJSON(ctx, s.region.HTTP, "/status", &a.status) })
-	wg.Go(func() { a.hasMetrics = s.scrapeMetrics(ctx) == nil })
+	fetchStatus := func(ctx context.Context) error { return s.getJSON(ctx, s.region.HTTP, "/status", &a.status) }
+	fetchRouter := func(ctx context.Context) error { return s.getJSON(ctx, s.region.Router, "/router/status", &a.router) }
+	wg.Go(func() { a.err = s.statusTimeout.run(ctx, fetchStatus) })
+	wg.Go(func() { a.hasMetrics = s.metricsTimeout.run(ctx, s.scrapeMetrics) == nil })
 	wg.Go(func() {
-		if err := s.getJSON(ctx, s.region.Router, "/router/status", &a.router); err != nil {
+		if err := s.routerTimeout.run(ctx, fetchRouter); err != nil {
 			a.router.Error = shortErrorMessage(err)
 		}
 	})
@@ -79,6 +83,8 @@ func (s *regionPoller) fetchNewConflicts(ctx context.Context) []Conflict {
 	if lost == s.lastConflictCount {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, failedPollTimeout) // A later snapshot can show them as well.
+	defer cancel()
 	var page struct{ Conflicts []region.Conflict } // the newest first
 	if s.getJSON(ctx, s.region.HTTP, fmt.Sprintf("/conflicts?limit=%d", maxConflictsShown), &page) != nil {
 		return nil // the next poll tries again

@@ -18,7 +18,7 @@ import { Charts } from '../dist/charts.js'
 
 const state = { world: null, parts: null, tour: null, paused: false, waiting: [], lastSnapshotAt: Date.now() }
 const maxWaiting = 300 // five minutes of snapshots, buffered while the page is paused
-const timeout = 5000 // ms without a snapshot before the page shows a warning
+const timeout = 6000 // ms without a snapshot before the page shows a warning; a region that hangs delays one by 3 s
 
 // layOut builds the page's panels, with only the controls that the viewer's role permits. The router enforces the role
 // too.
