@@ -3,6 +3,7 @@
 package lab_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -40,6 +41,9 @@ func TestExperiments_LeaveRecords(t *testing.T) {
 		}
 		if r.AcknowledgedWrites < 300 || len(r.Assertions) == 0 || len(r.Tables[0].Rows) == 0 || r.Machine.Commit == "" {
 			t.Errorf("%s: got %d writes, claims %v", name, r.AcknowledgedWrites, r.Assertions)
+		}
+		if want := "`GOGC=" + cmp.Or(os.Getenv("GOGC"), "100") + "`"; name == "soak-users" && !strings.Contains(r.Description, want) {
+			t.Errorf("the regions did not report %s: %s", want, r.Description)
 		}
 		if _, err := os.Stat(filepath.Join(root, "docs", name+".svg")); err != nil {
 			t.Errorf("its charts: %v", err)

@@ -85,6 +85,9 @@ func (t *Trial) LinksWithRisingLag() (names []string) {
 	return names
 }
 
+// Started returns when the load began.
+func (t *Trial) Started() time.Time { return t.started }
+
 // Rate returns the achieved writes per second.
 func (t *Trial) Rate() float64 { return t.AchievedRate }
 

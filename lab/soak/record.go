@@ -52,6 +52,9 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 		r.Description += fmt.Sprintf("\n\nThe failures that wrk saw: of writes %s; of reads %s. The error responses of the regions, also to probes and bulk work: %s.",
 			formatCounts(t.Errors), formatCounts(f.Reads.Errors), formatCounts(f.Problems))
 	}
+	if len(f.Warnings) > 0 {
+		r.Tables = append(r.Tables, warningsTable(f.Warnings))
+	}
 	if f.Running {
 		r.Description += "\n\nThe world was already running and held its data before this run; the command did not start or fill it."
 	} else if filled := f.Users * population.RecordsPerUser; filled > 0 {

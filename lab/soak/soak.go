@@ -73,6 +73,8 @@ type findings struct {
 	Difference string        `json:"difference"` // how the regions' final states differ
 	// Problems counts the error responses of all regions since they started, by problem type.
 	Problems map[string]int `json:"problems,omitempty"`
+	// Warnings is empty with the flag -running, because such a world may keep its logs elsewhere.
+	Warnings []warning `json:"warnings,omitempty"`
 	// GCPercent is the highest GOGC that a region reports.
 	GCPercent float64 `json:"gc_percent,omitempty"`
 
@@ -127,6 +129,11 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 		f.Indexes = append(f.Indexes, d.Name)
 	}
 	f.readFinalMetrics(w)
+	if !f.Running {
+		if f.Warnings, err = readWarnings(w, f.Started()); err != nil {
+			w.Logf("the record lacks the regions' warnings: %v", err)
+		}
+	}
 	f.Course, f.Difference = f.Periods(), w.StateDifference(ctx)
 	return nil
 }

@@ -1,6 +1,9 @@
 package soak
 
 import (
+	"bytes"
+	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -123,5 +126,35 @@ func TestRecord_ShowsFailedProbes(t *testing.T) {
 		if got := periodsTable([]load.Period{{VisibilityLag: lag}}).Rows[0][1]; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestRecord_CountsTheWarningsSinceTheLoadBegan(t *testing.T) {
+	start := time.Now()
+	var log bytes.Buffer
+	for _, line := range []struct {
+		at      time.Duration
+		level   slog.Level
+		message string
+	}{
+		{-time.Second, slog.LevelWarn, "before the load"},
+		{time.Second, slog.LevelInfo, "no warning"},
+		{2500 * time.Millisecond, slog.LevelWarn, "a transaction took long"},
+		{3500 * time.Millisecond, slog.LevelError, "request"},
+		{4 * time.Second, slog.LevelWarn, "a transaction took long"},
+	} {
+		entry := slog.NewRecord(start.Add(line.at), line.level, line.message, 0)
+		entry.Add("err", `a "quoted" cause`)
+		if err := slog.NewTextHandler(&log, nil).Handle(t.Context(), entry); err != nil {
+			t.Fatal(err)
+		}
+	}
+	warnings, err := parseWarnings("eu", &log, start)
+	if err != nil {
+		t.Fatal(err)
+	}
+	tables := buildRecord(&findings{Trial: flawless(), Warnings: warnings}, 300e6).Tables
+	if got, want := fmt.Sprint(tables[len(tables)-1].Rows), "[[2 eu 2 a transaction took long] [3 eu 1 request]]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -136,7 +136,8 @@ func (w *Writer) mayAppend() bool { return w.ownLogRecovery.State.Permits(recove
 // process may have taken over the region and appended to the log meanwhile.
 func (w *Writer) detectProcessPause() {
 	now := time.Now()
-	if now.Sub(w.lastStepAt) > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {
+	if took := now.Sub(w.lastStepAt); took > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {
+		w.cfg.Logger.Warn("a transaction or a pause of this process took too long; writes are refused until the log is checked against the peers", "took", took.Round(time.Millisecond))
 		w.noteRecoveryEvent(recovery.WriterPaused, w.session)
 		w.publishState()
 	}
