@@ -2,7 +2,6 @@ package node_test
 
 import (
 	"errors"
-	"fmt"
 	"log/slog"
 	"testing"
 
@@ -42,13 +41,7 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 			w.WaitConverged(t)
 			exec("drop trigger keep on idempotency")
 			waitErasure(t, w, "us", path, "status", "done")
-			regiontest.Eventually(t, regiontest.Timeout, func() string { // The log may still grow, so each attempt reads its head.
-				head := w.Status(t, "us").Head.Seq
-				if next := metric(t, w, "us", "pangea_shipper_next_seq"); uint64(next) != head+1 {
-					return fmt.Sprintf("the stream of us waits for entry %v, and its log ends at %d", next, head)
-				}
-				return ""
-			})
+			wholeLogInStream(t, w)
 			if n := marks(t, w, "us"); n > 0 {
 				t.Errorf("us has the mark in %d places", n)
 			}

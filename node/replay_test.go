@@ -151,7 +151,7 @@ func TestReplay_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	})
 	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 	writeEntries(t, w, 10)
-	inStream(t, w, w.Status(t, "us").Head.Seq)
+	wholeLogInStream(t, w)
 	w.Stop(t, "us")
 	w.Restore(t, "us")
 	w.Heal(t, "us", "ap")
@@ -183,7 +183,7 @@ func TestReplay_AStreamThatCannotBeReadYet(t *testing.T) {
 		w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)
 		w.Start(t, "us")
 		writeEntries(t, w, 5)
-		inStream(t, w, w.Status(t, "us").Head.Seq)
+		wholeLogInStream(t, w)
 		want := counter(t, w, "us", "a")
 		w.Stop(t, "us")
 		w.NATS.Kill(t, w.NATS.Names()...)
@@ -235,9 +235,20 @@ func TestReplay_TheSameDumpTwice(t *testing.T) {
 // inStream waits until the stream of us has its log, which ends in seq.
 func inStream(t *testing.T, w *regiontest.World, seq uint64) {
 	t.Helper()
+	waitStreamEndsAt(t, w, func() uint64 { return seq })
+}
+
+// wholeLogInStream waits until the stream of us ends where its log does, which may still grow.
+func wholeLogInStream(t *testing.T, w *regiontest.World) {
+	t.Helper()
+	waitStreamEndsAt(t, w, func() uint64 { return w.Status(t, "us").Head.Seq })
+}
+
+func waitStreamEndsAt(t *testing.T, w *regiontest.World, end func() uint64) {
+	t.Helper()
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		if next := metric(t, w, "us", "pangea_shipper_next_seq"); uint64(next) != seq+1 {
-			return fmt.Sprintf("the stream of us waits for entry %v", next)
+		if seq, next := end(), metric(t, w, "us", "pangea_shipper_next_seq"); uint64(next) != seq+1 {
+			return fmt.Sprintf("the stream of us waits for entry %v, want %d", next, seq+1)
 		}
 		return ""
 	})
