@@ -45,7 +45,7 @@ func newConn(dialed net.Conn) *conn {
 }
 
 // Read implements io.Reader. After the deadline, it still reads a response that has arrived, because an overloaded
-// router may reach a connection seconds late.
+// router may reach a connection seconds late. That can also postpone an abort by lateReadTimeout.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && !c.deadlineExtended && !c.socket.NothingToRead() {

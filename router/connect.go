@@ -18,19 +18,26 @@ func (u *upstream) useTLS(dial trust.Dial, rtt time.Duration) {
 // handshakes leave CPU time for requests under overload.
 const maxHandshakeCooldown = 100 * time.Millisecond
 
+// roundTrip describes one request to a region and its response.
+type roundTrip struct {
+	sendBy      time.Time // ends the wait for a connection
+	deadline    time.Time // ends the wait for the response
+	safeToRetry bool
+}
+
 // acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.
-func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, error) {
+func (u *upstream) acquireConn(trip roundTrip) (*conn, error) {
 	var late <-chan time.Time
 	for {
-		if c, err := u.beginRoundTrip(nil, deadline, safeToRetry); c != nil || err != nil {
+		if c, err := u.beginRoundTrip(nil, trip); c != nil || err != nil {
 			return c, err
 		}
 		if late == nil {
-			late = time.After(min(queueTimeout, time.Until(deadline)))
+			late = time.After(min(queueTimeout, time.Until(trip.sendBy)))
 		}
 		select {
 		case u.dialSlots <- struct{}{}:
-			return u.dialConn(deadline, safeToRetry)
+			return u.dialConn(trip)
 		case <-u.connFreed:
 		case <-late:
 			return nil, errOverloaded
@@ -40,16 +47,19 @@ func (u *upstream) acquireConn(deadline time.Time, safeToRetry bool) (*conn, err
 
 // dialConn opens a connection and begins a round trip on it. The caller must have acquired the semaphore dialSlots.
 // dialConn releases it after a delay, which limits the rate of TLS handshakes.
-func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error) {
+func (u *upstream) dialConn(trip roundTrip) (*conn, error) {
 	begun := time.Now()
 	defer func() { time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots }) }()
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	ctx, cancel := context.WithDeadline(context.Background(), trip.sendBy)
 	defer cancel()
 	dialed, err := u.dial(ctx, "tcp", u.addr)
+	if err != nil && !time.Now().Before(trip.sendBy) {
+		return nil, errOverloaded
+	}
 	if err != nil {
 		return nil, err
 	}
-	c, err := u.beginRoundTrip(newConn(dialed), deadline, safeToRetry)
+	c, err := u.beginRoundTrip(newConn(dialed), trip)
 	if err != nil {
 		dialed.Close()
 	}
@@ -58,7 +68,7 @@ func (u *upstream) dialConn(deadline time.Time, safeToRetry bool) (*conn, error)
 
 // beginRoundTrip prepares the connection c for one request and response. If c is nil, it takes an idle connection from
 // the pool, and returns nil if there is none.
-func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safeToRetry bool) (*conn, error) {
+func (u *upstream) beginRoundTrip(c *conn, trip roundTrip) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if u.unreachable {
@@ -71,9 +81,9 @@ func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safeToRetry bool)
 		u.idle = slices.Delete(u.idle, last, last+1)
 	}
 	if c != nil {
-		c.requestRetryable, c.roundTripAborted, c.deadlineExtended = safeToRetry, false, false
+		c.requestRetryable, c.roundTripAborted, c.deadlineExtended = trip.safeToRetry, false, false
 		c.movableRead.Store(false)
-		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
+		_ = c.SetDeadline(trip.deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil
 }

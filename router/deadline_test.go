@@ -2,13 +2,16 @@ package router
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/http"
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -42,17 +45,32 @@ func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
 // Both waits are short enough by themselves, but together they leave too little time for a busy region.
 func TestProxy_ARetryThatWaitsTooLongForAConnectionIsNotSent(t *testing.T) {
 	t.Parallel()
-	const timeout = 6 * time.Second
+	const timeout = 12 * time.Second
 	s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) {
-			time.Sleep(timeout / 5)
+			time.Sleep(timeout / 8)
 			sendProblem(w, 503, "unavailable", "Too many writes are waiting.")
 		}
 	})
-	s.delayDials(1, timeout/5)
+	s.delayDials(1, timeout/4)
 	s.problem(s.do("POST", "/counter/a/incr", ""), 503, "unavailable")
 	s.asked(1, 0, 0)
+	if testutil.ToFloat64(s.router.metrics.retries[outcomeUnavailable]) != 1 {
+		t.Error("the write was refused before its retry began")
+	}
+}
+
+// A request can be late although a connection is idle, if it has waited for a processor.
+func TestUpstream_ALateRequestIsNotSentOnAnIdleConnection(t *testing.T) {
+	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
+	s.gather(1)
+	u := s.router.table.regions[0].upstream
+	u.idle[0].formatVersion = format.Newest
+	_, err := u.sendRequest([]byte("GET /counter/a HTTP/1.1\r\nHost: us\r\n\r\n"), time.Now().Add(time.Minute), false, &proxyRequest{sendBy: time.Now()})
+	if !errors.Is(err, errOverloaded) || outcomeOfError(err) != outcomeNotSent || s.idle("us") != 1 {
+		t.Errorf("got %v and %d idle connections", err, s.idle("us"))
+	}
 }
 
 // delayDials makes each new connection to the region with the given index take longer.

@@ -159,7 +159,7 @@ func isExpiryOfOlderBuilds(value string) bool {
 // queryFormatVersion asks the region for its data format version with GET /healthz, and stores the version in the connection.
 func (u *upstream) queryFormatVersion(c *conn, deadline time.Time) error {
 	safeToRetry := c.requestRetryable
-	if _, err := u.beginRoundTrip(c, deadline, true); err != nil {
+	if _, err := u.beginRoundTrip(c, roundTrip{deadline: deadline, safeToRetry: true}); err != nil {
 		return err
 	}
 	if !c.sendIfUsable([]byte("GET " + request.HealthPath + " HTTP/1.1\r\nHost: " + u.addr + "\r\n\r\n")) {
@@ -175,6 +175,6 @@ func (u *upstream) queryFormatVersion(c *conn, deadline time.Time) error {
 		return errConnClosed
 	}
 	c.formatVersion = request.ParseFormat(string(resp.Header.Peek(request.FormatHeader)))
-	_, err := u.beginRoundTrip(c, deadline, safeToRetry)
+	_, err := u.beginRoundTrip(c, roundTrip{deadline: deadline, safeToRetry: safeToRetry})
 	return err
 }

@@ -213,7 +213,7 @@ func TestProxy_TimeoutGrowsWithABatch(t *testing.T) {
 	t.Parallel()
 	s := newStage(t, func(c *Config) { c.Timeout = 2 * time.Second })
 	s.region["us"].set(func(a *actor) {
-		a.handler = func(http.ResponseWriter, *http.Request) { time.Sleep(2500 * time.Millisecond) }
+		a.handler = func(http.ResponseWriter, *http.Request) { time.Sleep(3500 * time.Millisecond) }
 	})
 	line := `{"op":"profile.put","key":"a","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
 	s.problem(s.do("POST", "/batch", line), 504, "unknown-outcome")

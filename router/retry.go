@@ -32,9 +32,7 @@ func (f *proxyRequest) tryRegions() *response {
 			t.minVector = nil // The region cannot catch up, and its pinned records do not depend on that.
 		}
 		t.shortVectorWait = best != nil && best.outcome == outcomeNotCaughtUp && !f.hasRequestedWait
-		// Waiting for a connection, a handshake or a processor may take a third of the remaining time. A request that is
-		// sent later would probably time out, and a write would then have an unknown outcome.
-		f.sendBy = f.deadline.Add(-max(minTimeLeft, time.Until(f.deadline)*2/3))
+		f.sendBy = latestSendTime(f.attemptDeadline(), minTimeLeft)
 		a := f.attempt(t)
 		ended := a.outcome
 		again := mayRetry(ended, f.readOnly, f.errorResponseCount) || f.commitsAtMostOnce && ended == outcomeConnBroken
@@ -80,8 +78,14 @@ func (f *proxyRequest) staysWithBusyRegion(a *response) bool {
 	return busy && f.isConditionalWrite()
 }
 
-// minTimeForRetry returns how much time must remain when a retry is sent. A write that is retried too late would time out, which
-// turns a definite refusal into an unknown outcome. In an overloaded router, a late read would time out too.
+// latestSendTime returns until when an attempt that begins now may wait for a connection, a handshake or a processor. That
+// is at most a third of the remaining time, because a request that is sent later would probably time out.
+func latestSendTime(deadline time.Time, minTimeLeft time.Duration) time.Time {
+	return deadline.Add(-max(minTimeLeft, time.Until(deadline)*2/3))
+}
+
+// minTimeForRetry returns how much time must remain when a retry is sent. A write that is retried too late would time
+// out, which turns a definite refusal into an unknown outcome. In an overloaded router, a late read would time out too.
 func (f *proxyRequest) minTimeForRetry(lastOutcome attemptOutcome) time.Duration {
 	switch {
 	case lastOutcome == outcomeUnavailable && !f.readOnly, lastOutcome == outcomeNotSent && f.upstreamOverloaded:

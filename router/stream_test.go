@@ -51,7 +51,7 @@ func TestStream_LongResponses(t *testing.T) {
 // silent meanwhile.
 func TestStream_SteadyReader(t *testing.T) {
 	const limit, size = 300 * time.Millisecond, 3 << 20
-	s := newStage(t, func(c *Config) { c.Timeout, c.WriteTimeout, c.CheckInterval = limit, limit, time.Hour })
+	s := newStage(t, func(c *Config) { c.Timeout, c.WriteTimeout, c.CheckInterval = 2*limit, limit, time.Hour })
 	s.region["us"].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, size)) }
 	})

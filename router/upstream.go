@@ -73,11 +73,15 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 // sendRequest sends the encoded request, and returns the connection from which to read the response before deadline. If
 // f is not nil, it first checks that the region's build supports that request, and that it is not too late to send it.
 func (u *upstream) sendRequest(request []byte, deadline time.Time, safeToRetry bool, f *proxyRequest) (*conn, error) {
-	if err := u.acquireSlot(deadline); err != nil {
+	trip := roundTrip{sendBy: deadline, deadline: deadline, safeToRetry: safeToRetry}
+	if f != nil {
+		trip.sendBy = f.sendBy
+	}
+	if err := u.acquireSlot(trip.sendBy); err != nil {
 		return nil, notSentError{err}
 	}
 	for {
-		c, err := u.acquireConn(deadline, safeToRetry)
+		c, err := u.acquireConn(trip)
 		if err == nil {
 			if err = u.send(c, request, f); err == nil {
 				return c, nil

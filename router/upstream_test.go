@@ -318,7 +318,7 @@ func TestUpstream_PausesAfterAHandshake(t *testing.T) {
 				time.Sleep(took)
 				return nil, io.EOF
 			}, 0)
-			_, _ = u.acquireConn(time.Now().Add(time.Minute), false)
+			_, _ = u.acquireConn(within(time.Minute))
 			for _, step := range []struct {
 				after time.Duration
 				taken int
@@ -337,19 +337,23 @@ func TestUpstream_WaitsForAConnectionInsteadOfAHandshake(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Minute)
 	u.useTLS(u.dial, 0)
-	first, err := u.acquireConn(time.Now().Add(time.Minute), false)
+	first, err := u.acquireConn(within(time.Minute))
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range cap(u.dialSlots) {
 		u.dialSlots <- struct{}{}
 	}
-	if _, err := u.acquireConn(time.Now().Add(10*time.Millisecond), false); !errors.Is(err, errOverloaded) {
+	if _, err := u.acquireConn(within(10 * time.Millisecond)); !errors.Is(err, errOverloaded) {
 		t.Errorf("a handshake beyond the bound: %v", err)
 	}
 	time.AfterFunc(20*time.Millisecond, func() { u.endRoundTrip(first, true) })
-	if c, err := u.acquireConn(time.Now().Add(time.Minute), false); c != first {
+	if c, err := u.acquireConn(within(time.Minute)); c != first {
 		t.Errorf("got %v (%v), want the connection that became idle", c, err)
 	}
 	u.endRoundTrip(first, false)
+}
+
+func within(d time.Duration) roundTrip {
+	return roundTrip{sendBy: time.Now().Add(d), deadline: time.Now().Add(d)}
 }
