@@ -6,25 +6,29 @@ import (
 )
 
 const (
-	// snapshotGatherTimeout is how long a snapshot waits for a process that responded to the previous poll. A saturated
-	// region often takes over a second.
+	// snapshotGatherTimeout is how long a snapshot waits for a process. A saturated region often takes over a second.
 	snapshotGatherTimeout = 3 * time.Second
-	// failedPollTimeout is how long it waits for any other process, so that one that hangs delays only one snapshot.
+	// failedPollTimeout applies instead after a failure, so that a process that hangs does not make snapshots rare.
 	failedPollTimeout = time.Second
+	// failuresPerFullTimeout is after how many failures in a row a process gets snapshotGatherTimeout again, in case it is
+	// only slow.
+	failuresPerFullTimeout = 10
 )
 
 // pollTimeout chooses the timeout of a request that is repeated for each snapshot. The zero value is ready for use.
-type pollTimeout struct{ succeeded bool }
+type pollTimeout struct{ failures int }
 
-// run calls fetch with the timeout that the previous result calls for.
+// run calls fetch with the timeout that the previous results call for.
 func (p *pollTimeout) run(ctx context.Context, fetch func(context.Context) error) error {
 	timeout := failedPollTimeout
-	if p.succeeded {
+	if p.failures%failuresPerFullTimeout == 0 {
 		timeout = snapshotGatherTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	err := fetch(ctx)
-	p.succeeded = err == nil
+	if p.failures++; err == nil {
+		p.failures = 0
+	}
 	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -32,24 +33,20 @@ func (s *slowProcesses) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(`{"ready":true}`))}, nil
 }
 
-func TestGather_WaitsForABusyProcessButOnlyOnceForOneThatHangs(t *testing.T) {
+func TestGather_WaitsForABusyProcessButRarelyForOneThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		processes := &slowProcesses{}
 		cfg := Config{FetchProxyLinks: func(ctx context.Context) ([]ProxyLink, error) { return nil, processes.wait(ctx) }}
 		g := newSnapshotGatherer(cfg.withDefaults(), &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "us:1", Router: "us:2"}}})
 		g.client.Transport = processes
 		defer g.close()
-		for i, step := range []struct {
+		type step struct {
 			delay, took time.Duration
 			down        bool
-		}{
-			{0, 0, false},
-			{2 * time.Second, 2 * time.Second, false},
-			{time.Hour, 3 * time.Second, true},
-			{time.Hour, time.Second, true},
-			{0, 0, false},
-			{2 * time.Second, 2 * time.Second, false},
-		} {
+		}
+		busy, hangs := step{2 * time.Second, 2 * time.Second, false}, step{time.Hour, 3 * time.Second, true}
+		busyAfterAFailure := slices.Repeat([]step{{2 * time.Second, time.Second, true}}, 9)
+		for i, step := range slices.Concat([]step{busy, hangs}, busyAfterAFailure, []step{busy, busy, hangs, {0, 0, false}, busy}) {
 			processes.delay.Store(int64(step.delay))
 			s := g.gather(t.Context())
 			if took := time.Since(s.At); took != step.took {
