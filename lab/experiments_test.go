@@ -42,6 +42,9 @@ func TestExperiments_LeaveRecords(t *testing.T) {
 		if r.AcknowledgedWrites < 300 || len(r.Assertions) == 0 || len(r.Tables[0].Rows) == 0 || r.Machine.Commit == "" {
 			t.Errorf("%s: got %d writes, claims %v", name, r.AcknowledgedWrites, r.Assertions)
 		}
+		if strings.Contains(fmt.Sprint(r.Tables), "the logs could not be read") {
+			t.Errorf("%s: %v", name, r.Tables[len(r.Tables)-1].Rows)
+		}
 		if want := "`GOGC=" + cmp.Or(os.Getenv("GOGC"), "100") + "`"; name == "soak-users" && !strings.Contains(r.Description, want) {
 			t.Errorf("the regions did not report %s: %s", want, r.Description)
 		}

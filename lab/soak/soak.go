@@ -131,7 +131,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	f.readFinalMetrics(w)
 	if !f.Running {
 		if f.Warnings, err = readWarnings(w, f.Started()); err != nil {
-			w.Logf("the record lacks the regions' warnings: %v", err)
+			f.Warnings = []warning{{Region: "all", Message: "the logs could not be read", Attributes: err.Error()}} // The other results are still valid.
 		}
 	}
 	f.Course, f.Difference = f.Periods(), w.StateDifference(ctx)

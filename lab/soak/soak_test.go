@@ -144,7 +144,7 @@ func TestRecord_CountsTheWarningsSinceTheLoadBegan(t *testing.T) {
 		{4 * time.Second, slog.LevelWarn, "a transaction took long"},
 	} {
 		entry := slog.NewRecord(start.Add(line.at), line.level, line.message, 0)
-		entry.Add("err", `a "quoted" cause`)
+		entry.Add("err", `no "x"`)
 		if err := slog.NewTextHandler(&log, nil).Handle(t.Context(), entry); err != nil {
 			t.Fatal(err)
 		}
@@ -154,7 +154,7 @@ func TestRecord_CountsTheWarningsSinceTheLoadBegan(t *testing.T) {
 		t.Fatal(err)
 	}
 	tables := buildRecord(&findings{Trial: flawless(), Warnings: warnings}, 300e6).Tables
-	if got, want := fmt.Sprint(tables[len(tables)-1].Rows), "[[2 eu 2 a transaction took long] [3 eu 1 request]]"; got != want {
+	if got, want := fmt.Sprint(tables[len(tables)-1].Rows), `[[2 eu 2 a transaction took long err="no \"x\""] [3 eu 1 request err="no \"x\""]]`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

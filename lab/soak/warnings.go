@@ -3,6 +3,7 @@ package soak
 import (
 	"bufio"
 	"cmp"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -24,6 +25,8 @@ type warning struct {
 	Count   int    `json:"count"`
 	// First is the time from the start of the load until the first occurrence.
 	First time.Duration `json:"first_ns"`
+	// Attributes are those of the first occurrence.
+	Attributes string `json:"attributes"`
 }
 
 // readWarnings returns the warnings that the regions of a fresh stack have logged since start.
@@ -46,7 +49,7 @@ func readWarnings(w *experiment.World, start time.Time) (all []warning, err erro
 
 // parseWarnings counts the warnings and errors from start on in a log in slog's text format.
 func parseWarnings(region string, log io.Reader, start time.Time) (found []warning, err error) {
-	pattern := regexp.MustCompile(`^time=(\S+) level=(?:WARN|ERROR) msg=(?:"((?:[^"\\]|\\.)*)"|(\S+))`)
+	pattern := regexp.MustCompile(`^time=(\S+) level=(?:WARN|ERROR) msg=(?:"((?:[^"\\]|\\.)*)"|(\S+)) ?(.{0,200})`)
 	lines := bufio.NewScanner(log)
 	for lines.Buffer(nil, 1<<20); lines.Scan(); {
 		m := pattern.FindStringSubmatch(lines.Text())
@@ -61,16 +64,19 @@ func parseWarnings(region string, log io.Reader, start time.Time) (found []warni
 		if i := slices.IndexFunc(found, func(w warning) bool { return w.Message == message }); i >= 0 {
 			found[i].Count++
 		} else if len(found) < maxWarnings {
-			found = append(found, warning{Region: region, Message: message, Count: 1, First: at.Sub(start)})
+			found = append(found, warning{Region: region, Message: message, Count: 1, First: at.Sub(start), Attributes: m[4]})
 		}
 	}
 	return found, lines.Err()
 }
 
 func warningsTable(warnings []warning) report.Table {
-	table := report.Table{Caption: "The warnings and errors that the regions logged from the start of the load on.", Header: []string{"first at s", "region", "count", "message"}}
+	table := report.Table{
+		Caption: fmt.Sprintf("The warnings and errors that the regions logged from the start of the load on; at most the first %d.", maxWarnings),
+		Header:  []string{"first at s", "region", "count", "message", "attributes of the first"},
+	}
 	for _, w := range warnings {
-		table.Add(int(w.First.Seconds()), w.Region, w.Count, w.Message)
+		table.Add(int(w.First.Seconds()), w.Region, w.Count, w.Message, w.Attributes)
 	}
 	return table
 }

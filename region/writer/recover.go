@@ -137,7 +137,7 @@ func (w *Writer) mayAppend() bool { return w.ownLogRecovery.State.Permits(recove
 func (w *Writer) detectProcessPause() {
 	now := time.Now()
 	if took := now.Sub(w.lastStepAt); took > position.ReportTimeout && !w.lastStepAt.IsZero() && w.mayAppend() {
-		w.cfg.Logger.Warn("a transaction or a pause of this process took too long; writes are refused until the log is checked against the peers", "took", took.Round(time.Millisecond))
+		w.cfg.Logger.Warn("a transaction or a pause of this process took too long; writes may be refused until the peers have reported", "took", took.Round(time.Millisecond))
 		w.noteRecoveryEvent(recovery.WriterPaused, w.session)
 		w.publishState()
 	}
