@@ -118,7 +118,7 @@ func (w *world) timeIndexBuild(t *testing.T) time.Duration {
 
 // expiryRate lets records expire together, and takes the time from the first deletion until their fields are purged.
 func (w *world) expiryRate(t *testing.T, records int) (float64, string) {
-	db, prefix, at := w.database(t, "us"), "login:"+newKey(), time.Now().Add(2*time.Second)
+	db, prefix, at := w.database(t, "us"), "login:"+newKey(), time.Now().Add(10*time.Second) // Release 0.4.0 needs several seconds.
 	w.createPrefs(t, prefix, records, 10, fmt.Sprintf(`,"expires":%q`, at.Format(time.RFC3339Nano)))
 	if time.Now().After(at) {
 		t.Error("the records expired while they were being created: lower PANGEA_PREFS_RECORDS")
