@@ -74,13 +74,18 @@ func (b *browser) shows(selector, pattern string) {
 	})
 }
 
-// press clicks an element with the mouse, and waits for a message. If the page moves under the mouse, it clicks again.
+// press clicks an element with the mouse, and waits for a message. If the page moves or replaces the element meanwhile, it
+// clicks again.
 func (b *browser) press(selector, message string) {
 	b.t.Helper()
 	b.shows(selector, "^(?!\\(not visible)")
 	b.evaluate(fmt.Sprintf(`message.replaceChildren(); window.hit = ''; onclick = e => { hit = e.target.matches(%q) ? 'yes' : '' }; ''`, selector))
+	ctx, cancel := context.WithTimeout(b.ctx, regiontest.Timeout)
+	defer cancel()
 	for ; b.evaluate("hit") == ""; time.Sleep(100 * time.Millisecond) {
-		b.do(chromedp.Click(chromedp.CSS(selector)))
+		if err := chromedp.Do(ctx, chromedp.Click(chromedp.CSS(selector))); err != nil && ctx.Err() != nil {
+			b.t.Fatalf("click %s: %v", selector, err)
+		}
 	}
 	b.shows("#message", message)
 }
