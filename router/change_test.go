@@ -145,7 +145,7 @@ func TestChange_RequestsUnderWayFinish(t *testing.T) {
 		u := previous.table.regions[0].upstream
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		return u.unreachable
+		return u.reachable.Err() != nil
 	})
 	back(s)
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")

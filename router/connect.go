@@ -50,13 +50,18 @@ func (u *upstream) acquireConn(trip roundTrip) (*conn, error) {
 func (u *upstream) dialConn(trip roundTrip) (*conn, error) {
 	begun := time.Now()
 	defer func() { time.AfterFunc(min(4*time.Since(begun), u.maxDialCooldown), func() { <-u.dialSlots }) }()
-	ctx, cancel := context.WithDeadline(context.Background(), trip.sendBy)
+	u.mu.Lock()
+	reachable := u.reachable
+	u.mu.Unlock()
+	ctx, cancel := context.WithDeadline(reachable, trip.sendBy)
 	defer cancel()
 	dialed, err := u.dial(ctx, "tcp", u.addr)
-	if err != nil && !time.Now().Before(trip.sendBy) {
+	switch {
+	case err != nil && reachable.Err() != nil:
+		return nil, errUnreachable
+	case err != nil && !time.Now().Before(trip.sendBy):
 		return nil, errOverloaded
-	}
-	if err != nil {
+	case err != nil:
 		return nil, err
 	}
 	c, err := u.beginRoundTrip(newConn(dialed), trip)
@@ -71,7 +76,7 @@ func (u *upstream) dialConn(trip roundTrip) (*conn, error) {
 func (u *upstream) beginRoundTrip(c *conn, trip roundTrip) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.unreachable {
+	if u.reachable.Err() != nil {
 		return nil, errUnreachable
 	}
 	if last := len(u.idle) - 1; c != nil {

@@ -120,3 +120,18 @@ func TestUpstream_ASlowHandshakeEndsInARefusal(t *testing.T) {
 		}
 	}
 }
+
+// The kernel of a frozen region accepts a connection, but its TLS handshake never ends.
+func TestUpstream_AHandshakeEndsWhenItsRegionFailsTheHealthChecks(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, func(c *Config) { c.Timeout, c.CheckTimeoutMargin = 15*time.Second, time.Second })
+	s.router.table.regions[0].upstream.dial = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		s.region["us"].set(func(a *actor) { a.cut = true })
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	if got := s.do("POST", "/counter/a/incr", ""); got.status != http.StatusOK {
+		t.Errorf("got status %d: %s", got.status, got.body)
+	}
+	s.asked(0, 1, 0)
+}

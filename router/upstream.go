@@ -53,10 +53,11 @@ type upstream struct {
 	bytesInFlight   *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
 	formatVersion   atomic.Int64        // the newest data format that the region supports, from its last passed health check
 
-	mu          sync.Mutex
-	unreachable bool
-	conns       map[*conn]struct{}
-	idle        []*conn // the idle connections, as a stack with the most recently used last
+	mu           sync.Mutex
+	reachable    context.Context // is canceled while the region is unreachable, which also ends its dials
+	endReachable context.CancelFunc
+	conns        map[*conn]struct{}
+	idle         []*conn // the idle connections, as a stack with the most recently used last
 }
 
 func newUpstream(addr string, timeout time.Duration) *upstream {
@@ -64,10 +65,12 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 	connect := func(ctx context.Context, network, address string) (net.Conn, error) {
 		return socket.Dial(ctx, dialer, network, address)
 	}
-	return &upstream{
+	u := &upstream{
 		addr: addr, dial: connect, requestSlots: make(chan struct{}, maxConns), dialSlots: make(chan struct{}, maxConns), connFreed: make(chan struct{}),
 		bytesInFlight: semaphore.NewWeighted(maxInFlightBytes), conns: map[*conn]struct{}{},
 	}
+	u.reachable, u.endReachable = context.WithCancel(context.Background())
+	return u
 }
 
 // sendRequest sends the encoded request, and returns the connection from which to read the response before deadline. If
@@ -173,7 +176,7 @@ func (u *upstream) releaseConn(c *conn, reusable bool) {
 func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if !keep || u.unreachable {
+	if !keep || u.reachable.Err() != nil {
 		u.dropConn(c)
 		return
 	}
@@ -186,10 +189,10 @@ func (u *upstream) endRoundTrip(c *conn, keep bool) {
 }
 
 // markUnreachable closes the idle connections, and refuses new requests until markReachable is called. It aborts the
-// retryable requests in flight, or all of them if abortAll is set.
+// dials and the retryable requests in flight, or all requests if abortAll is set.
 func (u *upstream) markUnreachable(abortAll bool) {
 	u.mu.Lock()
-	u.unreachable = true
+	u.endReachable()
 	for c := range u.conns {
 		if abortAll || c.requestRetryable {
 			c.abortRoundTrip()
@@ -215,7 +218,9 @@ func (u *upstream) interruptReads() {
 func (u *upstream) markReachable() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.unreachable = false
+	if u.reachable.Err() != nil {
+		u.reachable, u.endReachable = context.WithCancel(context.Background())
+	}
 }
 
 // closeIdle closes the connections that have been idle for at least the given duration.
