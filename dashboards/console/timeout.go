@@ -10,8 +10,8 @@ const (
 	snapshotGatherTimeout = 3 * time.Second
 	// failedPollTimeout applies instead after a failure, so that a process that hangs does not make snapshots rare.
 	failedPollTimeout = time.Second
-	// failuresPerFullTimeout is after how many failures in a row a process gets snapshotGatherTimeout again, in case it is
-	// only slow.
+	// failuresPerFullTimeout is the number of consecutive failures after which one poll uses snapshotGatherTimeout again.
+	// A process that is only slow can then respond.
 	failuresPerFullTimeout = 10
 )
 

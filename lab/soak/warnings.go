@@ -73,7 +73,7 @@ func parseWarnings(region string, log io.Reader, start time.Time) (found []warni
 func warningsTable(warnings []warning) report.Table {
 	table := report.Table{
 		Caption: fmt.Sprintf("The warnings and errors that the regions logged from the start of the load on; at most the first %d.", maxWarnings),
-		Header:  []string{"first at s", "region", "count", "message", "attributes of the first"},
+		Header:  []string{"first at s", "region", "count", "message", "attributes of the first, up to 200 characters"},
 	}
 	for _, w := range warnings {
 		table.Add(int(w.First.Seconds()), w.Region, w.Count, w.Message, w.Attributes)
