@@ -51,13 +51,24 @@ func hasTrimmableEntries(tail stream.Tail, bounds OutboxBounds) bool {
 	return tail.DamageReason == "" && tail.LastEntry.Seq > 0 && tail.FirstSeq < bounds.FirstRetained
 }
 
-// trimStream deletes the stream's entries that are no longer in the outbox, and returns the updated tail. If JetStream
+// One check deletes about bytesPerTrim of the stream, or one part in trimParts of what is due if that is more. JetStream
+// reads every block that it deletes, and neither stores nor sends entries meanwhile.
+const bytesPerTrim, trimParts = 16 << 20, 8
+
+// nextFirstSeq returns the oldest entry that one trim keeps. The stream must have trimmable entries.
+func nextFirstSeq(tail stream.Tail, bounds OutboxBounds) uint64 {
+	due := min(bounds.FirstRetained, tail.NextSeq) - tail.FirstSeq
+	bytesPerEntry := tail.Bytes/max(1, tail.NextSeq-tail.FirstSeq) + 1
+	return tail.FirstSeq + min(due, max(1, bytesPerTrim/bytesPerEntry, due/trimParts))
+}
+
+// trimStream deletes the oldest entries that are no longer in the outbox, and returns the updated tail. If JetStream
 // refuses, for example on a full disk or for lack of permission, the next check tries again.
 func (s *Shipper) trimStream(ctx context.Context, tail stream.Tail, bounds OutboxBounds) (stream.Tail, error) {
 	if !hasTrimmableEntries(tail, bounds) {
 		return tail, nil
 	}
-	err := s.log.Stream.Trim(ctx, min(bounds.FirstRetained, tail.NextSeq))
+	err := s.log.Stream.Trim(ctx, nextFirstSeq(tail, bounds))
 	if err != nil && !s.trimFailed && ctx.Err() == nil {
 		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.OriginAttr(s.log.Origin), "err", err)
 	}
