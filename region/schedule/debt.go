@@ -5,9 +5,6 @@ import "time"
 const (
 	// mergeRowsPerRequestRow is twice what two peers under the same load write for each row that this region writes.
 	mergeRowsPerRequestRow = 4
-	// maxSliceForDebt limits a slice that repays a mergeDebt. It exceeds maxSlice, because such a slice is long only if
-	// the commits of requests are.
-	maxSliceForDebt = time.Second
 	// maxMergeDebt bounds the debt, and maxDelayByDebt the time since the last commit of requests in which a further
 	// slice may begin.
 	maxMergeDebt, maxDelayByDebt = 3 * MaxRows, 2 * time.Second
@@ -34,7 +31,7 @@ func (d mergeDebt) after(t Transaction, pressure float64) mergeDebt {
 }
 
 // rows returns the size of a slice that repays as much of the debt as one slice may.
-func (d mergeDebt) rows(cost RowCost) int { return min(int(d), cost.Rows(maxSliceForDebt)) }
+func (d mergeDebt) rows(cost RowCost) int { return min(int(d), cost.Rows(maxSliceForBacklog)) }
 
 // delaysRequests reports whether requests must wait for a further slice, because the debt is too large for one.
 func (d mergeDebt) delaysRequests(sinceLastCommit time.Duration) bool {

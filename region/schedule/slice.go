@@ -6,6 +6,9 @@ const (
 	minSlice     = 2 * time.Millisecond
 	maxIdleSlice = 30 * time.Millisecond
 	maxSlice     = 250 * time.Millisecond
+	// maxSliceForBacklog limits a slice that repays a mergeDebt, or catches up with garbage. It exceeds maxSlice, because
+	// such a slice is long only if the commits of requests are.
+	maxSliceForBacklog = time.Second
 	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
 	idleTimePerSlice = 100
 	// maxSlicePerCommit is how many times as long as a commit of requests a slice may take in order to keep up with it.
@@ -45,8 +48,11 @@ func (s *Scheduler) Budget(k Kind, now time.Time) Budget {
 	switch k {
 	case Merges:
 		b.minRows = s.peerRows()
-	case Garbage, Batches:
-		b.minRows = min(s.last[Requests].ExpectedRequests, maxRowsForClients)
+	case Batches:
+		b.minRows = s.rowsForClients()
+	case Garbage:
+		factor := 1 + s.pressure(k)
+		b.minRows, b.maxDuration = int(factor*float64(s.rowsForClients())), min(scale(b.maxDuration, factor), maxSliceForBacklog)
 	}
 	return b
 }
@@ -75,6 +81,10 @@ func (s *Scheduler) SmallMergeRows() int { return min(s.peerRows(), 500) }
 
 // peerRows estimates generously what peers under the same load write during a commit of requests.
 func (s *Scheduler) peerRows() int { return 100 + 8*s.last[Requests].ExpectedRequests }
+
+func (s *Scheduler) rowsForClients() int {
+	return min(s.last[Requests].ExpectedRequests, maxRowsForClients)
+}
 
 // pressure is 0 while the work of kind k keeps up, and rises with the growth of its backlog.
 func (s *Scheduler) pressure(k Kind) float64 {

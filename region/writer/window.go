@@ -14,7 +14,7 @@ import (
 const (
 	// windowWrites is the number of writes of one kind that may be prefetched and not yet committed.
 	windowWrites = 3 * writesPerPart
-	// writesPerPart is how much of a long request is prefetched at once.
+	// writesPerPart is the least number of writes of a long request that are prefetched at once.
 	writesPerPart = 128
 	// rowsPerPart is the least size of a part of a delivery, and rowsPerWarmPart the least while the data is in memory.
 	rowsPerPart, rowsPerWarmPart = 256, 1280
@@ -82,7 +82,7 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 		}
 	}
 	for done := 0; done < len(ws) && refusal == nil; done = len(results) {
-		r := newRequest(ctx, kind, ws[done:min(done+writesPerPart, len(ws))], done > 0 || ws[0].ContinuesBatch)
+		r := newRequest(ctx, kind, ws[done:min(done+w.writesInNextPart(kind), len(ws))], done > 0 || ws[0].ContinuesBatch)
 		r.rows = rows
 		some, failures := w.serve(ctx, r)
 		results, errs = append(results, some...), append(errs, failures...)
@@ -90,6 +90,15 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 	}
 	left := len(ws) - len(results)
 	return append(results, make([]region.Result, left)...), append(errs, slices.Repeat([]error{refusal}, left)...)
+}
+
+// writesInNextPart returns how much of a long request is prefetched and queued at once. Each part waits for a turn of its
+// own, and beside many requests turns are seconds apart. Parts of garbage then grow, because it must keep up with them.
+func (w *Writer) writesInNextPart(kind schedule.Kind) int {
+	if kind == schedule.Garbage {
+		return max(writesPerPart, 2*w.queues.admittedRequests())
+	}
+	return writesPerPart
 }
 
 // rowsPerMergePart returns how many rows of a peer's log are prefetched at once. A peer delivers one part at a time, so a

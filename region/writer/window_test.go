@@ -72,27 +72,42 @@ func (s *crowdedStore) Prefetch(_ context.Context, isBulk bool, accesses func() 
 	}
 }
 
-func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
-	t.Parallel()
-	r := &rig{dsn: newDatabase(t)}
+// newCrowdedRig returns a writer on a crowdedStore. admit adds requests that stay in progress until the test ends.
+func newCrowdedRig(t *testing.T) (r *rig, s *crowdedStore, admit func(requests int)) {
+	r = &rig{dsn: newDatabase(t)}
 	r.store, r.tracker, _ = r.open(t, r.dsn, nil)
-	s := &crowdedStore{coldStore: coldStore{Postgres: writer.Postgres{Store: r.store}}, release: make(chan struct{})}
+	s = &crowdedStore{coldStore: coldStore{Postgres: writer.Postgres{Store: r.store}}, release: make(chan struct{})}
 	r.writer = writer.New(writer.Config{Region: "us"}, s, r.tracker)
 	r.run(t, r.writer)
-	peer := newRemote("eu")
-	peer.backlog(5400, 100)
-	deliver(t, r.writer, peer.log[:6]...)
-
 	var clients sync.WaitGroup
-	defer clients.Wait()
-	defer close(s.release)
-	admit := func(requests int) {
+	t.Cleanup(func() { close(s.release); clients.Wait() })
+	return r, s, func(requests int) {
 		s.arrived.Add(requests)
 		for range requests {
 			clients.Go(func() { _, _ = r.writer.Do(t.Context(), incr("a")) })
 		}
 		s.arrived.Wait()
 	}
+}
+
+func TestDoInBackground_ColdGarbageKeepsUpWithManyRequests(t *testing.T) {
+	t.Parallel()
+	r, s, admit := newCrowdedRig(t)
+	r.writer.DoInBackground(t.Context(), increments(200))
+	admit(200)
+	r.writer.DoInBackground(t.Context(), increments(500))
+	r.writer.DoAll(t.Context(), increments(200))
+	if want := []int{128, 72, 400, 100, 128, 72}; !slices.Equal(s.bulk, want) {
+		t.Errorf("the parts %v were prefetched, want %v", s.bulk, want)
+	}
+}
+
+func TestDeliver_ColdMergesKeepUpWithManyRequests(t *testing.T) {
+	t.Parallel()
+	r, s, admit := newCrowdedRig(t)
+	peer := newRemote("eu")
+	peer.backlog(5400, 100)
+	deliver(t, r.writer, peer.log[:6]...)
 	admit(20)
 	deliver(t, r.writer, peer.log[6:18]...)
 	admit(180)
