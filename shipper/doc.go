@@ -4,7 +4,7 @@
 //	outbox ───────────────┘ at the start, and after a missed commit
 //
 // The stream is a cache of the outbox, and its last readable message is the shipper's only cursor. Entries that
-// retention deletes from the outbox are trimmed from the stream too, a part in each check.
+// retention deletes from the outbox are trimmed from the stream too.
 //
 // Guarantees: each entry is in the stream once and in order, and its stream sequence equals its log sequence (I2, I3),
 // because every publish states the sequence that it must follow. The shipper stores nothing, so it may be killed at any

@@ -51,27 +51,31 @@ func hasTrimmableEntries(tail stream.Tail, bounds OutboxBounds) bool {
 	return tail.DamageReason == "" && tail.LastEntry.Seq > 0 && tail.FirstSeq < bounds.FirstRetained
 }
 
-// One check deletes about bytesPerTrim of the stream, or one part in trimParts of what is due if that is more. JetStream
-// reads every block that it deletes, and neither stores nor sends entries meanwhile.
-const bytesPerTrim, trimParts = 16 << 20, 8
-
-// nextFirstSeq returns the oldest entry that one trim keeps. The stream must have trimmable entries.
-func nextFirstSeq(tail stream.Tail, bounds OutboxBounds) uint64 {
-	due := min(bounds.FirstRetained, tail.NextSeq) - tail.FirstSeq
-	bytesPerEntry := tail.Bytes/max(1, tail.NextSeq-tail.FirstSeq) + 1
-	return tail.FirstSeq + min(due, max(1, bytesPerTrim/bytesPerEntry, due/trimParts))
-}
-
-// trimStream deletes the oldest entries that are no longer in the outbox, and returns the updated tail. If JetStream
-// refuses, for example on a full disk or for lack of permission, the next check tries again.
+// trimStream deletes the stream's entries that are no longer in the outbox, and returns the updated tail. If JetStream
+// refuses, for example on a full disk or for lack of permission, the next check tries again. It may advance s.nextSeq.
 func (s *Shipper) trimStream(ctx context.Context, tail stream.Tail, bounds OutboxBounds) (stream.Tail, error) {
 	if !hasTrimmableEntries(tail, bounds) {
 		return tail, nil
 	}
-	err := s.log.Stream.Trim(ctx, nextFirstSeq(tail, bounds))
+	var err error
+	s.publishDuring(ctx, func() { err = trimInSteps(ctx, s.log.Stream, tail.FirstSeq, min(bounds.FirstRetained, tail.NextSeq)) })
 	if err != nil && !s.trimFailed && ctx.Err() == nil {
 		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.OriginAttr(s.log.Origin), "err", err)
 	}
 	s.trimFailed = err != nil
 	return s.log.Stream.Tail(ctx)
+}
+
+// A trim has at most maxTrimSteps steps, of at least minEntriesPerTrimStep entries.
+const maxTrimSteps, minEntriesPerTrimStep = 16, 256
+
+// trimInSteps deletes the entries from first to before end. JetStream reads every block that it deletes, and neither
+// stores nor sends entries meanwhile, so one large step would stop replication for seconds.
+func trimInSteps(ctx context.Context, s Stream, first, end uint64) (err error) {
+	step := max(minEntriesPerTrimStep, (end-first)/maxTrimSteps+1)
+	for first < end && err == nil {
+		first = min(first+step, end)
+		err = s.Trim(ctx, first)
+	}
+	return err
 }

@@ -172,9 +172,6 @@ func TestLog_SequenceIsSeqFromAnyFirst(t *testing.T) {
 		publish(t, l, rs)
 		tail, err := l.Tail(t.Context())
 		want := stream.Tail{Origin: us, LastEntry: rs[len(rs)-1], FirstSeq: first, FirstSeqAtCreation: first, NextSeq: first + 500}
-		if want.Bytes = tail.Bytes; tail.Bytes < uint64(500*len(rs[0].Payload)) {
-			t.Errorf("500 entries take only %d bytes", tail.Bytes)
-		}
 		if d := cmp.Diff(want, tail); d != "" || err != nil {
 			t.Fatalf("tail after %d: %v\n%s", first, err, d)
 		}

@@ -21,7 +21,6 @@ type Tail struct {
 	LastEntry          region.EncodedEntry // the last readable message; Seq 0 if there is none
 	FirstSeq           uint64              // sequence number of the oldest message in the stream
 	FirstSeqAtCreation uint64              // sequence number at which the stream began when it was created
-	Bytes              uint64              // the size of all messages
 	TrimDenied         bool                // whether the stream's configuration forbids trimming; old builds created such streams
 	OverHalfFull       bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
 	NextSeq            uint64              // the sequence of the next message; 0 if there is no stream
@@ -43,7 +42,7 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if err := checkQuorum(info.Cluster, info.Config.Replicas); err != nil {
 		return Tail{}, err
 	}
-	tail := Tail{FirstSeq: info.State.FirstSeq, Bytes: info.State.Bytes, FirstSeqAtCreation: max(info.Config.FirstSeq, 1), TrimDenied: info.Config.DenyPurge}
+	tail := Tail{FirstSeq: info.State.FirstSeq, FirstSeqAtCreation: max(info.Config.FirstSeq, 1), TrimDenied: info.Config.DenyPurge}
 	tail.OverHalfFull = info.State.Bytes > uint64(max(info.Config.MaxBytes, 0))/2
 	tail.Origin, tail.Refilling = originFromMetadata(l.origin.Region, info.Config.Metadata)
 	if tail.LastEntry, err = toEncodedEntry(s.GetLastMsgForSubject(ctx, l.server.names.logSubject())); err != nil {

@@ -1,0 +1,58 @@
+package shipper_test
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/region/stream"
+)
+
+// pausingStream reports each call of Trim, and continues it when the test lets it.
+type pausingStream struct {
+	*stream.Log
+	trims  chan uint64
+	resume chan struct{}
+}
+
+func (s pausingStream) Trim(ctx context.Context, first uint64) error {
+	s.trims <- first
+	select {
+	case <-s.resume:
+	case <-ctx.Done():
+	}
+	return s.Log.Trim(ctx, first)
+}
+
+func TestTrim_PublishesBetweenItsSteps(t *testing.T) {
+	t.Parallel()
+	for firstRetained, want := range map[uint64][]uint64{601: {257, 513, 601}, 701: {257, 513, 701}} {
+		l, o := shipped(t, 699)
+		paused := pausingStream{l, make(chan uint64, 16), make(chan struct{})}
+		s := start(t, o, paused, us)
+		commit := func() {
+			s.commits <- o.commit(1)[0]
+			awaitStream(t, l, o, o.head(), o.head())
+		}
+		commit()
+		eventually(t, "the shipper waits for commits", func() bool { return len(s.commits) == 0 })
+		o.trim(firstRetained)
+		s.CheckEntry(0)
+		var got []uint64
+		for range want {
+			got = append(got, <-paused.trims)
+			commit()
+			paused.resume <- struct{}{}
+		}
+		commit()
+		eventually(t, "the stream is trimmed", func() bool {
+			tail, err := l.Tail(t.Context())
+			return err == nil && tail.FirstSeq == firstRetained
+		})
+		awaitStream(t, l, o, firstRetained, 704)
+		if s.stop(); !slices.Equal(got, want) || strings.Contains(s.log.String(), "rebuilding") {
+			t.Errorf("the steps ended before the entries %v, want %v, and no rebuild:\n%s", got, want, s.log)
+		}
+	}
+}
