@@ -7,7 +7,7 @@ const (
 	maxIdleSlice = 30 * time.Millisecond
 	maxSlice     = 250 * time.Millisecond
 	// maxSliceForBacklog limits a slice that repays a mergeDebt, or catches up with garbage. It exceeds maxSlice, because
-	// such a slice is long only if the commits of requests are.
+	// on a saturated machine the rows that must be done in one turn take longer than that.
 	maxSliceForBacklog = time.Second
 	// idleTimePerSlice is the ratio of the time since the last request to the length of a slice.
 	idleTimePerSlice = 100

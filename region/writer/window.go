@@ -94,6 +94,7 @@ func (w *Writer) doInParts(ctx context.Context, kind schedule.Kind, ws []region.
 
 // writesInNextPart returns how much of a long request is prefetched and queued at once. Each part waits for a turn of its
 // own, and beside many requests turns are seconds apart. Parts of garbage then grow, because it must keep up with them.
+// A part that exceeds windowWrites takes the whole window.
 func (w *Writer) writesInNextPart(kind schedule.Kind) int {
 	if kind == schedule.Garbage {
 		return max(writesPerPart, 2*w.queues.admittedRequests())
