@@ -91,20 +91,3 @@ func TestNext_RequestsWaitForALargeDebtForALimitedTime(t *testing.T) {
 		}
 	}
 }
-
-// On a saturated machine, rows seem so slow that a longer duration alone would add none to a slice.
-func TestBudget_HasMoreRowsWhileGarbageGrows(t *testing.T) {
-	var s Scheduler
-	var cost RowCost
-	for range 50 {
-		cost.Observe(50, 50*ms)
-	}
-	now := time.Unix(1e9, 0)
-	s.Record(Transaction{Start: now.Add(-100 * ms), End: now, Rows: 400, ExpectedRequests: 400})
-	for growth, want := range map[int]int{0: 200, 2 * growthPerPressure: 600, 100 * growthPerPressure: 1000} {
-		s.Backlogs[Garbage].Growth = growth
-		if rows := s.Budget(Garbage, now).Rows(cost); rows != want {
-			t.Errorf("after a growth of %d, a slice has %d rows, want %d", growth, rows, want)
-		}
-	}
-}

@@ -271,4 +271,10 @@ func TestBudget_GrowsWithTheClientsAtAnyCost(t *testing.T) {
 			t.Errorf("a slice of %s has %d rows, want %d", kind, rows, want)
 		}
 	}
+	for growth, want := range map[int]int{2 * growthPerPressure: 600, 100 * growthPerPressure: 1000} {
+		s.Backlogs[Garbage].Growth = growth
+		if rows := s.Budget(Garbage, now).Rows(cost); rows != want {
+			t.Errorf("after garbage has grown by %d, a slice has %d rows, want %d", growth, rows, want)
+		}
+	}
 }
