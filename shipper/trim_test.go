@@ -41,6 +41,7 @@ func TestTrim_PublishesBetweenItsSteps(t *testing.T) {
 		s.CheckEntry(0)
 		var got []uint64
 		for range want {
+			eventually(t, "the next step begins", func() bool { return len(paused.trims) > 0 })
 			got = append(got, <-paused.trims)
 			commit()
 			paused.resume <- struct{}{}
