@@ -11,6 +11,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
+	dto "github.com/prometheus/client_model/go"
+
 	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
@@ -73,6 +75,8 @@ type findings struct {
 	Difference string        `json:"difference"` // how the regions' final states differ
 	// Problems counts the error responses of all regions since they started, by problem type.
 	Problems map[string]int `json:"problems,omitempty"`
+	// OverloadRefusals counts the writes that the regions have refused as overloaded since they started, by kind of work.
+	OverloadRefusals map[string]int `json:"overload_refusals,omitempty"`
 	// Warnings is empty with the flag -running, because such a world may keep its logs elsewhere.
 	Warnings []warning `json:"warnings,omitempty"`
 	// GCPercent is the highest GOGC that a region reports.
@@ -138,18 +142,24 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	return nil
 }
 
-// readFinalMetrics sets Problems and GCPercent. It omits a region that does not respond.
+// readFinalMetrics sets Problems, OverloadRefusals and GCPercent. It omits a region that does not respond.
 func (f *findings) readFinalMetrics(w *experiment.World) {
-	f.Problems = map[string]int{}
+	f.Problems, f.OverloadRefusals = map[string]int{}, map[string]int{}
 	for _, c := range w.Regions {
 		metrics, _ := meter.ScrapeMetrics(c)
-		for _, m := range metrics["pangea_problems_total"].GetMetric() {
-			if n := int(m.GetCounter().GetValue()); n > 0 {
-				f.Problems[scrape.Label(m, "problem")] += n
-			}
-		}
+		addCounts(f.Problems, metrics["pangea_problems_total"], "problem")
+		addCounts(f.OverloadRefusals, metrics["pangea_writer_overload_refusals_total"], "kind")
 		for _, m := range metrics["go_gc_gogc_percent"].GetMetric() {
 			f.GCPercent = max(f.GCPercent, m.GetGauge().GetValue())
+		}
+	}
+}
+
+// addCounts adds the nonzero counters of a family to counts, by the value of a label.
+func addCounts(counts map[string]int, family *dto.MetricFamily, label string) {
+	for _, m := range family.GetMetric() {
+		if n := int(m.GetCounter().GetValue()); n > 0 {
+			counts[scrape.Label(m, label)] += n
 		}
 	}
 }

@@ -30,7 +30,10 @@ func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, err
 // spread over several transactions and entries. A large batch that has begun outlives the deadline of ctx as long as
 // batches make progress.
 func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
-	return w.do(ctx, kindOf(ws), ws)
+	kind := kindOf(ws)
+	results, errs := w.do(ctx, kind, ws)
+	w.metrics.work[kind].countRefusals(errs)
+	return results, errs
 }
 
 // DoInBackground is like DoAll for the deletions of the garbage collector and of erasures, which yield to clients.

@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"errors"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -33,6 +34,7 @@ type workMetrics struct {
 	busySeconds  prometheus.Counter
 	queueSeconds prometheus.Observer
 	backlog      prometheus.Gauge
+	refusals     prometheus.Counter
 }
 
 func newWorkMetrics(reg prometheus.Registerer) (work [schedule.NumKinds]workMetrics) {
@@ -40,10 +42,20 @@ func newWorkMetrics(reg prometheus.Registerer) (work [schedule.NumKinds]workMetr
 	queued := metric.HistogramVec(reg, "pangea_writer_queue_seconds", "Wait for the first transaction, including the prefetch, by kind of work.",
 		prometheus.ExponentialBuckets(0.0005, 2, 14), "kind")
 	backlog := metric.GaugeVec(reg, "pangea_writer_backlog", "Estimated writes or rows that remain, by kind of work. Garbage counts once it can be collected.", "kind")
+	refusals := metric.CounterVec(reg, "pangea_writer_overload_refusals_total", "Writes that the writer has refused because too many were waiting, by kind of work.", "kind")
 	for kind := range schedule.NumKinds {
-		work[kind] = workMetrics{busy.WithLabelValues(kind.String()), queued.WithLabelValues(kind.String()), backlog.WithLabelValues(kind.String())}
+		name := kind.String()
+		work[kind] = workMetrics{busy.WithLabelValues(name), queued.WithLabelValues(name), backlog.WithLabelValues(name), refusals.WithLabelValues(name)}
 	}
 	return work
+}
+
+func (m workMetrics) countRefusals(errs []error) {
+	for _, err := range errs {
+		if errors.Is(err, region.ErrOverloaded) {
+			m.refusals.Inc()
+		}
+	}
 }
 
 func newMetrics(reg prometheus.Registerer) *metrics {

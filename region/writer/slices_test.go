@@ -10,7 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
 	"github.com/pangea-db/pangea/region/writer"
@@ -99,7 +102,8 @@ func TestDoAll_ALargeBatchYieldsAndKeepsItsOrder(t *testing.T) {
 // The first batch takes 4.5 s. A short one overtakes it, and a long one is refused without an effect.
 func TestDoAll_BatchesBehindALongOne(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, slowSlices)
+	reg := prometheus.NewRegistry()
+	r := newRig(t, func(c *writer.Config) { slowSlices(c); c.Registerer = reg })
 	r.write(t)
 	first := make(chan error)
 	go func() { first <- doWrites(t.Context(), r, increments(4500)) }()
@@ -110,6 +114,19 @@ func TestDoAll_BatchesBehindALongOne(t *testing.T) {
 	r.write(t)
 	if n := number(t, r.sql(t), "select value from counter_value where key = 'a'"); n != 4602 || !errors.Is(errs[0], region.ErrOverloaded) {
 		t.Errorf("the counter is %d, and the last batch got %v", n, errs[0])
+	}
+	families, err := reg.Gather()
+	fatal(t, err)
+	refusals := map[string]float64{}
+	for _, family := range families {
+		for _, m := range family.GetMetric() {
+			if n := m.GetCounter().GetValue(); family.GetName() == "pangea_writer_overload_refusals_total" && n > 0 {
+				refusals[scrape.Label(m, "kind")] = n
+			}
+		}
+	}
+	if len(refusals) != 1 || refusals["batches"] != 1000 {
+		t.Errorf("the metric counts the refusals %v, want 1000 of batches", refusals)
 	}
 }
 
