@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/region/watchdog"
 	"github.com/pangea-db/pangea/shipper"
 	"github.com/pangea-db/pangea/tests/kit/leaktest"
 )
@@ -44,10 +45,11 @@ func openLog(t testing.TB, s *stream.Server, o crdt.Origin) *stream.Log {
 // running is a shipper that runs until stop.
 type running struct {
 	*shipper.Shipper
-	commits chan region.EncodedEntry
-	reg     *prometheus.Registry
-	log     *bytes.Buffer // read it after stop
-	stop    func()
+	watchdog *watchdog.Watchdog
+	commits  chan region.EncodedEntry
+	reg      *prometheus.Registry
+	log      *bytes.Buffer // read it after stop
+	stop     func()
 }
 
 func start(t testing.TB, o shipper.Outbox, s shipper.Stream, origin crdt.Origin) *running {
@@ -65,11 +67,11 @@ func create(t testing.TB, checkEvery time.Duration) *running {
 
 func createRenewing(t testing.TB, checkEvery, renewEvery time.Duration) *running {
 	t.Helper()
-	r := &running{commits: make(chan region.EncodedEntry, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
+	r := &running{commits: make(chan region.EncodedEntry, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}, watchdog: watchdog.New(0)}
 	var err error
 	r.Shipper, err = shipper.New(shipper.Config{
 		MinRebuildInterval: renewEvery, StreamCheckInterval: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
-		Logger: slog.New(slog.NewTextHandler(r.log, nil)),
+		Logger: slog.New(slog.NewTextHandler(r.log, nil)), Watchdog: r.watchdog,
 	}, r.commits, r.reg)
 	if err != nil {
 		t.Fatal(err)

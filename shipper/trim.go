@@ -57,8 +57,7 @@ func (s *Shipper) trimStream(ctx context.Context, tail stream.Tail, bounds Outbo
 	if !hasTrimmableEntries(tail, bounds) {
 		return tail, nil
 	}
-	var err error
-	s.publishDuring(ctx, func() { err = trimInSteps(ctx, s.log.Stream, tail.FirstSeq, min(bounds.FirstRetained, tail.NextSeq)) })
+	err := s.trimInSteps(ctx, tail.FirstSeq, min(bounds.FirstRetained, tail.NextSeq))
 	if err != nil && !s.trimFailed && ctx.Err() == nil {
 		s.cfg.Logger.Warn("cannot delete old entries from the stream", region.OriginAttr(s.log.Origin), "err", err)
 	}
@@ -71,11 +70,18 @@ const maxTrimSteps, minEntriesPerTrimStep = 16, 256
 
 // trimInSteps deletes the entries from first to before end. JetStream reads every block that it deletes, and neither
 // stores nor sends entries meanwhile, so one large step would stop replication for seconds.
-func trimInSteps(ctx context.Context, s Stream, first, end uint64) (err error) {
+//
+// It stops after a step if new commits cannot be published from memory. They then wait for that one step only, and the
+// next check continues the trim.
+func (s *Shipper) trimInSteps(ctx context.Context, first, end uint64) (err error) {
 	step := max(minEntriesPerTrimStep, (end-first)/maxTrimSteps+1)
-	for first < end && err == nil {
+	for first < end {
 		first = min(first+step, end)
-		err = s.Trim(ctx, first)
+		s.publishDuring(ctx, func() { err = s.log.Stream.Trim(ctx, first) })
+		s.loop.Begin()
+		if err != nil || !s.streamVerified {
+			break
+		}
 	}
 	return err
 }

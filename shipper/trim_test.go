@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/pangea-db/pangea/region/stream"
 )
@@ -38,12 +39,17 @@ func TestTrim_PublishesBetweenItsSteps(t *testing.T) {
 		commit()
 		eventually(t, "the shipper waits for commits", func() bool { return len(s.commits) == 0 })
 		o.trim(firstRetained)
+		lastProgress := time.Now()
 		s.CheckEntry(0)
 		var got []uint64
 		for range want {
 			eventually(t, "the next step begins", func() bool { return len(paused.trims) > 0 })
 			got = append(got, <-paused.trims)
+			if seen := s.watchdog.Status()[0].SecondsWithoutProgress; seen > time.Since(lastProgress).Seconds() {
+				t.Errorf("at step %d, the watchdog has not seen the end of the previous step", len(got))
+			}
 			commit()
+			lastProgress = time.Now()
 			paused.resume <- struct{}{}
 		}
 		commit()
@@ -56,4 +62,22 @@ func TestTrim_PublishesBetweenItsSteps(t *testing.T) {
 			t.Errorf("the steps ended before the entries %v, want %v, and no rebuild:\n%s", got, want, s.log)
 		}
 	}
+}
+
+// A shipper that has just started cannot publish from memory.
+func TestTrim_YieldsToTheBacklog(t *testing.T) {
+	t.Parallel()
+	l, o := shipped(t, 699)
+	o.commit(5)
+	o.trim(601)
+	s := start(t, o, l, us)
+	awaitStream(t, l, o, 704, 704)
+	if tail, err := l.Tail(t.Context()); err != nil || tail.FirstSeq != 257 {
+		t.Errorf("when the backlog was published, the stream began at %d (%v), want 257", tail.FirstSeq, err)
+	}
+	s.CheckEntry(0)
+	eventually(t, "the next check completes the trim", func() bool {
+		tail, err := l.Tail(t.Context())
+		return err == nil && tail.FirstSeq == 601
+	})
 }
