@@ -42,7 +42,7 @@ func newWorkMetrics(reg prometheus.Registerer) (work [schedule.NumKinds]workMetr
 	queued := metric.HistogramVec(reg, "pangea_writer_queue_seconds", "Wait for the first transaction, including the prefetch, by kind of work.",
 		prometheus.ExponentialBuckets(0.0005, 2, 14), "kind")
 	backlog := metric.GaugeVec(reg, "pangea_writer_backlog", "Estimated writes or rows that remain, by kind of work. Garbage counts once it can be collected.", "kind")
-	refusals := metric.CounterVec(reg, "pangea_writer_overload_refusals_total", "Writes that the writer has refused because too many were waiting, by kind of work.", "kind")
+	refusals := metric.CounterVec(reg, "pangea_writer_overload_refusals_total", "Writes refused because too many were waiting, or after a wait of 3 s, by kind of work.", "kind")
 	for kind := range schedule.NumKinds {
 		name := kind.String()
 		work[kind] = workMetrics{busy.WithLabelValues(name), queued.WithLabelValues(name), backlog.WithLabelValues(name), refusals.WithLabelValues(name)}

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// windowWrites is the number of writes of one kind that may be prefetched and not yet committed.
+	// windowWrites is the number of writes of one kind that may be prefetched and not yet committed, except in one larger part.
 	windowWrites = 3 * writesPerPart
 	// writesPerPart is the least number of writes of a long request that are prefetched at once.
 	writesPerPart = 128
