@@ -14,12 +14,13 @@ import (
 // Trial holds the measurements of one load.
 type Trial struct {
 	Load         Load              `json:"load"`
-	Elapsed      time.Duration     `json:"took_ns"`  // duration of the load
-	AchievedRate float64           `json:"achieved"` // writes per second
-	Writes       uint64            `json:"writes"`   // acknowledged writes, including the latency probes
-	Failed       uint64            `json:"failed"`
-	Errors       map[string]uint64 `json:"errors,omitempty"`
-	P50          time.Duration     `json:"p50_ns,omitempty"` // as in ResponseStats
+	Elapsed      time.Duration     `json:"took_ns"`                // duration of the load
+	AchievedRate float64           `json:"achieved"`               // writes per second
+	Writes       uint64            `json:"writes"`                 // acknowledged writes, including the latency probes
+	Failed       uint64            `json:"failed"`                 // the sum of Errors and ProbeErrors
+	Errors       map[string]uint64 `json:"errors,omitempty"`       // as in ResponseStats
+	ProbeErrors  map[string]uint64 `json:"probe_errors,omitempty"` // by outcome and operation, as in "unanswered writes"
+	P50          time.Duration     `json:"p50_ns,omitempty"`       // as in ResponseStats
 	P99          time.Duration     `json:"p99_ns,omitempty"`
 
 	// DrainTime is the time from the end of the load until replication finished, or -1 if the wait timed out.

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
@@ -19,7 +20,7 @@ import (
 // RunTrial sends the load to all regions, measures until they have applied all of it, and prints a summary.
 func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error) {
 	m := meter.New(w.Topology, w.Processes, l.sampleInterval(), nil)
-	t := &Trial{Load: l, started: time.Now(), meter: m}
+	t := &Trial{Load: l, ProbeErrors: map[string]uint64{}, started: time.Now(), meter: m}
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var watching errgroup.Group
@@ -82,12 +83,25 @@ func (t *Trial) probeLatency(ctx context.Context, world *topology.Topology, m *m
 		}
 		r, seen := found.Report, m.Report(found.StartedAt, time.Now())
 		t.Writes += r.Writes.SuccessCount
-		t.Failed += r.Total.Count - r.Total.SuccessCount
+		t.addProbeErrors(r.Writes)
+		t.addProbeErrors(r.Reads)
 		t.Windows = append(t.Windows, WindowStats{
 			MidpointSeconds: found.StartedAt.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
 			WritesPerSecond: float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),
 			WriteP50:        ms(r.Writes.P50), WriteP99: ms(r.Writes.P99), ReadP50: ms(r.Reads.P50), ReadP99: ms(r.Reads.P99),
 		})
+	}
+}
+
+// addProbeErrors counts the failed operations of row.
+func (t *Trial) addProbeErrors(row measure.LatencyRow) {
+	for outcome, n := range map[measure.Outcome]uint64{
+		measure.Refused: row.RefusedCount, measure.Unavailable: row.UnavailableCount, measure.Unknown: row.UnknownOutcomeCount,
+	} {
+		if n > 0 {
+			t.ProbeErrors[outcome.String()+" "+row.Name] += n
+			t.Failed += n
+		}
 	}
 }
 

@@ -48,11 +48,9 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 		assertReads(r, f)
 		assertBulkWork(r, f.Bulk)
 	}
-	if len(t.Errors)+len(f.Reads.Errors) > 0 {
-		r.Description += fmt.Sprintf("\n\nThe failures that wrk saw: of writes %s; of reads %s. The error responses of the regions, also to probes and bulk work: %s. "+
-			"The writes that they refused as overloaded, by kind: %s.",
-			formatCounts(t.Errors), formatCounts(f.Reads.Errors), formatCounts(f.Problems), formatCounts(f.OverloadRefusals))
-	}
+	r.Description += fmt.Sprintf("\n\nThe failures that wrk saw: of writes %s; of reads %s. Those of the probe: %s. "+
+		"The error responses of the regions during the load, also to probes and bulk work: %s. The writes that they refused as overloaded, by kind: %s.",
+		formatCounts(t.Errors), formatCounts(f.Reads.Errors), formatCounts(t.ProbeErrors), formatCounts(f.Problems), formatCounts(f.OverloadRefusals))
 	if len(f.Warnings) > 0 {
 		r.Tables = append(r.Tables, warningsTable(f.Warnings))
 	}

@@ -11,12 +11,8 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	dto "github.com/prometheus/client_model/go"
-
-	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/load"
-	"github.com/pangea-db/pangea/lab/meter"
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), loads
@@ -73,14 +69,9 @@ type findings struct {
 	Running    bool          `json:"running"` // whether the world was already running
 	Indexes    []string      `json:"indexes,omitempty"`
 	Difference string        `json:"difference"` // how the regions' final states differ
-	// Problems counts the error responses of all regions since they started, by problem type.
-	Problems map[string]int `json:"problems,omitempty"`
-	// OverloadRefusals counts the writes that the regions have refused as overloaded since they started, by kind of work.
-	OverloadRefusals map[string]int `json:"overload_refusals,omitempty"`
 	// Warnings is empty with the flag -running, because such a world may keep its logs elsewhere.
-	Warnings []warning `json:"warnings,omitempty"`
-	// GCPercent is the highest GOGC that a region reports.
-	GCPercent float64 `json:"gc_percent,omitempty"`
+	Warnings      []warning `json:"warnings,omitempty"`
+	regionMetrics           // The counts are those during the load.
 
 	// These fields are set only with the flag -users.
 	Users int                `json:"users,omitempty"`
@@ -121,6 +112,10 @@ func writesFromFlags(ctx context.Context, l *experiment.Lab) (load.Load, error) 
 }
 
 func (f *findings) measure(ctx context.Context, w *experiment.World, writes load.Load) (err error) {
+	if err := f.prepareUsers(ctx, w); err != nil {
+		return err
+	}
+	before := readMetrics(w.Regions)
 	if f.Users > 0 {
 		err = f.loadUsers(ctx, w, writes)
 	} else {
@@ -132,7 +127,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	for _, d := range w.Topology.Indexes {
 		f.Indexes = append(f.Indexes, d.Name)
 	}
-	f.readFinalMetrics(w)
+	f.regionMetrics = readMetrics(w.Regions).since(before)
 	if !f.Running {
 		if f.Warnings, err = readWarnings(w, f.Started()); err != nil {
 			f.Warnings = []warning{{Region: "all", Message: "the logs could not be read", Attributes: err.Error()}} // The other results are still valid.
@@ -140,26 +135,4 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	}
 	f.Course, f.Difference = f.Periods(), w.StateDifference(ctx)
 	return nil
-}
-
-// readFinalMetrics sets Problems, OverloadRefusals and GCPercent. It omits a region that does not respond.
-func (f *findings) readFinalMetrics(w *experiment.World) {
-	f.Problems, f.OverloadRefusals = map[string]int{}, map[string]int{}
-	for _, c := range w.Regions {
-		metrics, _ := meter.ScrapeMetrics(c)
-		addCounts(f.Problems, metrics["pangea_problems_total"], "problem")
-		addCounts(f.OverloadRefusals, metrics["pangea_writer_overload_refusals_total"], "kind")
-		for _, m := range metrics["go_gc_gogc_percent"].GetMetric() {
-			f.GCPercent = max(f.GCPercent, m.GetGauge().GetValue())
-		}
-	}
-}
-
-// addCounts adds the nonzero counters of a family to counts, by the value of a label.
-func addCounts(counts map[string]int, family *dto.MetricFamily, label string) {
-	for _, m := range family.GetMetric() {
-		if n := int(m.GetCounter().GetValue()); n > 0 {
-			counts[scrape.Label(m, label)] += n
-		}
-	}
 }

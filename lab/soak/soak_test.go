@@ -107,10 +107,11 @@ func TestBulkSpan_DoesNotAffectTheTrend(t *testing.T) {
 }
 
 func TestRecord_NamesTheKindsOfFailures(t *testing.T) {
-	f := &findings{Trial: flawless(), Problems: map[string]int{"unavailable": 18, "absent": 2}, OverloadRefusals: map[string]int{"requests": 17}}
-	f.Errors = map[string]uint64{"status": 16}
+	f := &findings{Trial: flawless()}
+	f.Problems, f.OverloadRefusals = map[string]int{"unavailable": 18, "absent": 2}, map[string]int{"requests": 17}
+	f.Errors, f.ProbeErrors = map[string]uint64{"status": 16}, map[string]uint64{"unanswered reads": 2}
 	description := buildRecord(f, 300e6).Description
-	for _, want := range []string{"of writes 16 status; of reads none.", ": 2 absent, 18 unavailable.", "by kind: 17 requests."} {
+	for _, want := range []string{"of writes 16 status; of reads none.", "probe: 2 unanswered reads.", ": 2 absent, 18 unavailable.", "by kind: 17 requests."} {
 		if !strings.Contains(description, want) {
 			t.Errorf("%q is missing from %q", want, description)
 		}

@@ -83,16 +83,21 @@ func checkFilled(w *experiment.World, users int) error {
 	return nil
 }
 
-// loadUsers sends the writes and as many reads to the users, and the bulk work for a part of the time.
-func (f *findings) loadUsers(ctx context.Context, w *experiment.World, writes load.Load) error {
+// prepareUsers imports the users, if the run has any and the world is fresh, and checks that all regions have them.
+func (f *findings) prepareUsers(ctx context.Context, w *experiment.World) error {
+	if f.Users == 0 {
+		return nil
+	}
 	if !f.Running {
 		if err := fill(ctx, w, f.Users); err != nil {
 			return err
 		}
 	}
-	if err := checkFilled(w, f.Users); err != nil {
-		return err
-	}
+	return checkFilled(w, f.Users)
+}
+
+// loadUsers sends the writes and as many reads to the users, and the bulk work for a part of the time.
+func (f *findings) loadUsers(ctx context.Context, w *experiment.World, writes load.Load) error {
 	reads := writes
 	reads.Operation, reads.Seed = load.ReadUsers, writes.Seed+1
 	loads, loading := errgroup.WithContext(ctx)
