@@ -17,6 +17,9 @@ const (
 	// overloadAfter is how long requests must keep being late before fewer are admitted, so that a burst is not refused.
 	// A gap of this length without late requests ends the overload.
 	overloadAfter = time.Second
+	// A queue within both of these limits is not shortened, however long its requests are late. Such a queue forms
+	// while caches are cold or clients fail over from another region, and its requests end well before their timeout.
+	toleratedRequests, toleratedQueueTime = 2048, 2 * time.Second
 	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
 	maxQueueTime = 3 * time.Second
@@ -127,8 +130,8 @@ func (q *queues) pop(kind schedule.Kind) {
 	}
 }
 
-// adaptLimit lowers the limit of admitted requests while requests keep being late, so that the wait falls to half of
-// targetQueueTime. A timely request raises the limit. It reports whether r must be refused.
+// adaptLimit lowers the limit of admitted requests while requests keep being late in a long queue, so that the wait
+// falls to half of targetQueueTime. A timely request raises the limit. It reports whether r must be refused.
 func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -142,7 +145,8 @@ func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	if now.Sub(q.lastLateAt) > overloadAfter {
 		q.firstLateAt = now
 	}
-	if q.lastLateAt = now; now.Sub(q.firstLateAt) >= overloadAfter {
+	isLong := q.admitted[r.kind] > toleratedRequests || waited > toleratedQueueTime
+	if q.lastLateAt = now; isLong && now.Sub(q.firstLateAt) >= overloadAfter {
 		q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
 	}
 	return waited > maxQueueTime && len(q.waiting[r.kind]) > 1
