@@ -17,7 +17,7 @@ type Trial struct {
 	Elapsed      time.Duration     `json:"took_ns"`                // duration of the load
 	AchievedRate float64           `json:"achieved"`               // writes per second
 	Writes       uint64            `json:"writes"`                 // acknowledged writes, including the latency probes
-	Failed       uint64            `json:"failed"`                 // the sum of Errors and ProbeErrors
+	Failed       uint64            `json:"failed"`                 // failed operations, including those of the probe
 	Errors       map[string]uint64 `json:"errors,omitempty"`       // as in ResponseStats
 	ProbeErrors  map[string]uint64 `json:"probe_errors,omitempty"` // by outcome and operation, as in "unanswered writes"
 	P50          time.Duration     `json:"p50_ns,omitempty"`       // as in ResponseStats

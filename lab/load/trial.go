@@ -20,7 +20,7 @@ import (
 // RunTrial sends the load to all regions, measures until they have applied all of it, and prints a summary.
 func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error) {
 	m := meter.New(w.Topology, w.Processes, l.sampleInterval(), nil)
-	t := &Trial{Load: l, ProbeErrors: map[string]uint64{}, started: time.Now(), meter: m}
+	t := &Trial{Load: l, started: time.Now(), meter: m}
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var watching errgroup.Group
@@ -95,6 +95,9 @@ func (t *Trial) probeLatency(ctx context.Context, world *topology.Topology, m *m
 
 // addProbeErrors counts the failed operations of row.
 func (t *Trial) addProbeErrors(row measure.LatencyRow) {
+	if t.ProbeErrors == nil {
+		t.ProbeErrors = map[string]uint64{}
+	}
 	for outcome, n := range map[measure.Outcome]uint64{
 		measure.Refused: row.RefusedCount, measure.Unavailable: row.UnavailableCount, measure.Unknown: row.UnknownOutcomeCount,
 	} {

@@ -21,7 +21,7 @@ func TestProbe_CountsFailuresByOutcomeAndOperation(t *testing.T) {
 	}))
 	defer server.Close()
 	world := &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: server.Listener.Addr().String()}}}
-	trial := &Trial{Load: Load{Duration: time.Second}, ProbeErrors: map[string]uint64{}}
+	trial := &Trial{Load: Load{Duration: time.Second}}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 	defer cancel()
 	if err := trial.probeLatency(ctx, world, meter.New(world, noProcesses{}, time.Second, nil)); err != nil {

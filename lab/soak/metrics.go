@@ -18,40 +18,39 @@ type regionMetrics struct {
 	GCPercent float64 `json:"gc_percent,omitempty"`
 }
 
-// readMetrics returns the counts since the regions started. It omits a region that does not respond.
-func readMetrics(regions map[string]*client.Client) regionMetrics {
-	all := regionMetrics{Problems: map[string]int{}, OverloadRefusals: map[string]int{}}
-	for _, c := range regions {
-		metrics, _ := meter.ScrapeMetrics(c)
-		addCounts(all.Problems, metrics["pangea_problems_total"], "problem")
-		addCounts(all.OverloadRefusals, metrics["pangea_writer_overload_refusals_total"], "kind")
-		for _, m := range metrics["go_gc_gogc_percent"].GetMetric() {
-			all.GCPercent = max(all.GCPercent, m.GetGauge().GetValue())
+// scrapeAll returns the metrics of each region. It omits a region that does not respond.
+func scrapeAll(regions map[string]*client.Client) map[string]scrape.Metrics {
+	all := map[string]scrape.Metrics{}
+	for name, c := range regions {
+		if metrics, err := meter.ScrapeMetrics(c); err == nil {
+			all[name] = metrics
 		}
 	}
 	return all
 }
 
-// since returns m with only the counts that were added after the earlier reading.
-func (m regionMetrics) since(earlier regionMetrics) regionMetrics {
-	m.Problems, m.OverloadRefusals = increase(earlier.Problems, m.Problems), increase(earlier.OverloadRefusals, m.OverloadRefusals)
-	return m
-}
-
-// addCounts adds the counters of a family to counts, by the value of a label.
-func addCounts(counts map[string]int, family *dto.MetricFamily, label string) {
-	for _, m := range family.GetMetric() {
-		counts[scrape.Label(m, label)] += int(m.GetCounter().GetValue())
-	}
-}
-
-// increase returns the counts that have risen, and by how much.
-func increase(before, after map[string]int) map[string]int {
-	risen := map[string]int{}
-	for kind, n := range after {
-		if n > before[kind] {
-			risen[kind] = n - before[kind]
+// metricsBetween returns what the regions counted between two results of scrapeAll. It omits a region that one lacks.
+func metricsBetween(before, after map[string]scrape.Metrics) regionMetrics {
+	sum := regionMetrics{Problems: map[string]int{}, OverloadRefusals: map[string]int{}}
+	for name, last := range after {
+		if first, ok := before[name]; ok {
+			addIncrease(sum.Problems, first, last, "pangea_problems_total", "problem")
+			addIncrease(sum.OverloadRefusals, first, last, "pangea_writer_overload_refusals_total", "kind")
+		}
+		for _, m := range last["go_gc_gogc_percent"].GetMetric() {
+			sum.GCPercent = max(sum.GCPercent, m.GetGauge().GetValue())
 		}
 	}
-	return risen
+	return sum
+}
+
+// addIncrease adds the increase of each counter of a family to counts, by the value of its only label.
+func addIncrease(counts map[string]int, first, last scrape.Metrics, family, label string) {
+	for _, m := range last[family].GetMetric() {
+		value := scrape.Label(m, label)
+		earlier := first.Sum(family, func(other *dto.Metric) bool { return scrape.Label(other, label) == value })
+		if n := int(m.GetCounter().GetValue() - earlier); n > 0 {
+			counts[value] += n
+		}
+	}
 }

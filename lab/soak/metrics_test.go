@@ -33,10 +33,11 @@ func TestMetrics_OmitTheCountsBeforeTheLoad(t *testing.T) {
 	}
 	regions := map[string]*client.Client{"us": c, "eu": c}
 	refused.Store(3)
-	before := readMetrics(regions)
+	before := scrapeAll(regions)
+	regions["ap"] = c // Its counts before the load are unknown.
 	refused.Store(10)
 	want := regionMetrics{Problems: map[string]int{"unavailable": 14}, OverloadRefusals: map[string]int{"requests": 14}, GCPercent: 100}
-	if got := readMetrics(regions).since(before); !reflect.DeepEqual(got, want) {
+	if got := metricsBetween(before, scrapeAll(regions)); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -115,7 +115,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	if err := f.prepareUsers(ctx, w); err != nil {
 		return err
 	}
-	before := readMetrics(w.Regions)
+	before := scrapeAll(w.Regions)
 	if f.Users > 0 {
 		err = f.loadUsers(ctx, w, writes)
 	} else {
@@ -127,7 +127,7 @@ func (f *findings) measure(ctx context.Context, w *experiment.World, writes load
 	for _, d := range w.Topology.Indexes {
 		f.Indexes = append(f.Indexes, d.Name)
 	}
-	f.regionMetrics = readMetrics(w.Regions).since(before)
+	f.regionMetrics = metricsBetween(before, scrapeAll(w.Regions))
 	if !f.Running {
 		if f.Warnings, err = readWarnings(w, f.Started()); err != nil {
 			f.Warnings = []warning{{Region: "all", Message: "the logs could not be read", Attributes: err.Error()}} // The other results are still valid.
