@@ -90,7 +90,7 @@ func (w *Writer) do(ctx context.Context, kind schedule.Kind, ws []region.Write) 
 
 // serve takes r through admission, prefetch and its queue, and waits for its results.
 func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []error) {
-	if err := w.queues.admit(r); err != nil {
+	if err := w.queues.admit(r, time.Now()); err != nil {
 		r.failRemaining(err)
 		return r.results, r.errs
 	}

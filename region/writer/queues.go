@@ -15,10 +15,12 @@ const (
 	// enough, because one slow commit is not an overload.
 	targetQueueTime, lateAfterCommits = 150 * time.Millisecond, 4
 	// overloadAfter is how long requests must keep being late before fewer are admitted, so that a burst is not refused.
-	// A gap of this length without late requests ends the overload.
+	// A gap of this length without late requests starts the count again.
 	overloadAfter = time.Second
-	// A queue within both of these limits is not shortened, however long its requests are late. Such a queue forms
-	// while caches are cold or clients fail over from another region, and its requests end well before their timeout.
+	// recoveryAfter is how long after the last refusal, or lowering of the limit, an overload ends.
+	recoveryAfter = 5 * time.Second
+	// An overload begins only when a queue exceeds one of these limits. A shorter queue forms while caches are cold or
+	// clients fail over from another region, and its requests end well before their timeout.
 	toleratedRequests, toleratedQueueTime = 2048, 2 * time.Second
 	// maxQueueTime is the wait after which a late request, or a batch that has not begun, is refused. Otherwise each
 	// would begin just before its caller times out, and end with an unknown outcome.
@@ -40,24 +42,32 @@ type queues struct {
 	open        bool
 	waiting     [schedule.NumKinds][]*request
 	admitted    [schedule.NumKinds]int // the requests that are being prefetched, are waiting, or are being committed
-	limit       int                    // the current limit of admitted[schedule.Requests]
+	limit       int                    // the limit of admitted[schedule.Requests], which is below maxAdmitted during an overload
 	expected    int                    // the length of waiting[schedule.Requests] at which the writer is woken
 	firstLateAt time.Time              // when the latest series of late requests began
 	lastLateAt  time.Time
+	limitedAt   time.Time // when the limit last refused a request, or was lowered
 	shortFirst  [schedule.NumKinds]bool
 	commits     [schedule.NumKinds]uint64
 	committedAt [schedule.NumKinds]time.Time
 }
 
 // admit counts r until release is called, or returns why it is refused.
-func (q *queues) admit(r *request) error {
+func (q *queues) admit(r *request, now time.Time) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if n := q.admitted[r.kind]; r.kind == schedule.Requests && n >= q.limit || r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.continues {
+	if now.Sub(q.limitedAt) > recoveryAfter {
+		q.limit = q.maxAdmitted
+	}
+	switch n := q.admitted[r.kind]; {
+	case r.kind == schedule.Requests && n >= q.limit:
+		q.limitedAt = now
+		return region.ErrOverloaded
+	case r.kind == schedule.Batches && n >= maxAdmittedBatches && !r.continues:
 		return region.ErrOverloaded
 	}
 	q.admitted[r.kind]++
-	r.admittedAt, r.commitsAtAdmission = time.Now(), q.commits[r.kind]
+	r.admittedAt, r.commitsAtAdmission = now, q.commits[r.kind]
 	return nil
 }
 
@@ -130,8 +140,9 @@ func (q *queues) pop(kind schedule.Kind) {
 	}
 }
 
-// adaptLimit lowers the limit of admitted requests while requests keep being late in a long queue, so that the wait
-// falls to half of targetQueueTime. A timely request raises the limit. It reports whether r must be refused.
+// adaptLimit lowers the limit of admitted requests while requests keep being late, so that the wait falls to half of
+// targetQueueTime. It begins to do so only if the queue is too long to be tolerated. A timely request raises the limit.
+// It reports whether r must be refused.
 func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -145,9 +156,10 @@ func (q *queues) adaptLimit(r *request, now time.Time) (refuse bool) {
 	if now.Sub(q.lastLateAt) > overloadAfter {
 		q.firstLateAt = now
 	}
-	isLong := q.admitted[r.kind] > toleratedRequests || waited > toleratedQueueTime
-	if q.lastLateAt = now; isLong && now.Sub(q.firstLateAt) >= overloadAfter {
+	tolerated := q.limit == q.maxAdmitted && q.admitted[r.kind] <= toleratedRequests && waited <= toleratedQueueTime
+	if q.lastLateAt = now; !tolerated && now.Sub(q.firstLateAt) >= overloadAfter {
 		q.limit = min(q.limit, max(minAdmitted, int(time.Duration(q.admitted[r.kind])*targetQueueTime/2/waited)))
+		q.limitedAt = now
 	}
 	return waited > maxQueueTime && len(q.waiting[r.kind]) > 1
 }
