@@ -5,6 +5,7 @@ package production
 import (
 	"fmt"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -34,9 +35,12 @@ func withShortRetention(top *topology.Topology) {
 func TestExpiringSets(t *testing.T) {
 	duration := time.Duration(setting(t, "PANGEA_EXPIRY_SECONDS", 600)) * time.Second
 	w := start(t, buildWorkingTree(t), withShortRetention)
+	var created atomic.Int64
 	loaded := make(chan result, 1)
-	go func() { loaded <- closedLoop(w.ctx, expiryClients, duration, w.createExpiringSets) }()
-	rows := w.sampleRows(t, duration)
+	go func() {
+		loaded <- closedLoop(w.ctx, expiryClients, duration, func() error { return w.createExpiringSets(&created) })
+	}()
+	rows := w.sampleRows(t, duration, &created)
 	batches, lag := <-loaded, w.awaitReplication(t)
 	t.Logf("%.0f sets/s | batches %v, %d refused | merged %.1f s later", setsPerBatch*batches.perSecond(), batches, batches.Refused.Count, lag.Seconds())
 	if batches.Served.Count == 0 || batches.Failure != "" {
@@ -54,21 +58,25 @@ func TestExpiringSets(t *testing.T) {
 	}
 }
 
-func (w *world) createExpiringSets() error {
+// createExpiringSets sends one batch, and adds its sets to created if it succeeds.
+func (w *world) createExpiringSets(created *atomic.Int64) error {
 	err := send(w.regions["us"], batchOf(setsPerBatch, func(int) string {
 		return fmt.Sprintf(`{"op":"tags.add","key":%q,"tag":"seen","expires":"1s"}`, newKey())
 	}))
 	if err != nil {
 		time.Sleep(50 * time.Millisecond) // Refused clients must not take the processors from the regions.
+		return err
 	}
-	return err
+	created.Add(setsPerBatch)
+	return nil
 }
 
-// sampleRows counts the rows of each region at even intervals.
-func (w *world) sampleRows(t *testing.T, duration time.Duration) map[string][]float64 {
+// sampleRows counts the rows of each region at even intervals. It also logs the sets that were created in each interval,
+// because a higher rate raises the rows even if garbage collection keeps up.
+func (w *world) sampleRows(t *testing.T, duration time.Duration, created *atomic.Int64) map[string][]float64 {
 	rows, begun := map[string][]float64{}, time.Now()
 	gen.SendAtRate(w.ctx, begun, expirySamples/duration.Seconds(), expirySamples, func(uint64, time.Time) {
-		line := fmt.Sprintf("%3.0f s", time.Since(begun).Seconds())
+		line := fmt.Sprintf("%3.0f s | %6d new sets", time.Since(begun).Seconds(), created.Swap(0))
 		for _, name := range w.Topology().RegionNames() {
 			total, largest := w.countRows(t, name)
 			rows[name] = append(rows[name], total)
