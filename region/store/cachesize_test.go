@@ -14,6 +14,7 @@ import (
 // because it measures the heap.
 func TestCache_EstimatesItsMemory(t *testing.T) {
 	tier.Full(t)
+	tier.WithoutRaceDetector(t) // With the detector, the allocator gives each short string 16 bytes of its own.
 	fields := []region.Field{{Name: "city", Value: `"Berlin"`}, {Name: "theme", Value: `"dark"`}}
 	for name, writes := range map[string][]region.Write{
 		"profile": {{Op: region.PutProfile, Value: `{"city":"Berlin"}`}},
