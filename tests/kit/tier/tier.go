@@ -23,8 +23,8 @@ func Rounds[N any](few, many N) N {
 }
 
 // WithoutRaceDetector skips the test if the race detector is on, and ./test then runs it again without the detector.
-// It is for top-level tests that the detector slows too much, or whose memory it changes. Other tests must run their code
-// with it.
+// It is for top-level tests that the detector slows too much, or whose memory it changes. Another test must cover the same
+// code with the detector.
 func WithoutRaceDetector(t testing.TB) {
 	t.Helper()
 	if raceDetector {
