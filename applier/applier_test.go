@@ -198,7 +198,8 @@ func TestApplier_AnotherTakesItsMessages(t *testing.T) {
 	for taken, deadline := 0, time.Now().Add(10*time.Second); taken == 0; {
 		w.publish(t, 1)
 		_, ok, err := thief.Next(10 * time.Millisecond)
-		if errors.Is(err, stream.ErrConsumerDeleted) { // The applier has replaced the consumer.
+		// The applier may replace the consumer. The other reader then gets either error.
+		if errors.Is(err, stream.ErrConsumerDeleted) || errors.Is(err, stream.ErrHeartbeatsStopped) {
 			thief.Close()
 			thief, err = peer.Open(t.Context(), state, 10)
 		}

@@ -42,7 +42,9 @@ func TestPlanned_DrainAndRestartLoseNoUpdate(t *testing.T) {
 	m.increment(0, false)
 	progress, out := io.Pipe()
 	go func() { _ = out.CloseWithError(run(t.Context(), out, m.root, "drain", "us")) }()
-	if first, _ := bufio.NewReader(progress).ReadString('\n'); !strings.Contains(first, "eu has yet to apply") {
+	first, _ := bufio.NewReader(progress).ReadString('\n')
+	routerHasNotMoved := strings.Contains(first, "under way to us") // The drain counts such a router as a request.
+	if !routerHasNotMoved && !strings.Contains(first, "eu has yet to apply") {
 		t.Errorf("the drain does not wait for eu: %s", first)
 	}
 	resume()
