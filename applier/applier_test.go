@@ -198,7 +198,7 @@ func TestApplier_AnotherTakesItsMessages(t *testing.T) {
 	for taken, deadline := 0, time.Now().Add(10*time.Second); taken == 0; {
 		w.publish(t, 1)
 		_, ok, err := thief.Next(10 * time.Millisecond)
-		// The applier may replace the consumer. The other reader then gets either error.
+		// When the applier replaces the consumer, this reader is told of the deletion, or only misses the heartbeats.
 		if errors.Is(err, stream.ErrConsumerDeleted) || errors.Is(err, stream.ErrHeartbeatsStopped) {
 			thief.Close()
 			thief, err = peer.Open(t.Context(), state, 10)
