@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -38,13 +39,13 @@ func TestPlanned_DrainAndRestartLoseNoUpdate(t *testing.T) {
 	m.check()
 
 	// Without clients, only the drain itself notices that eu lags.
+	m.until(func() bool { return !m.routerHoldsDown("eu") }) // The drain would otherwise wait for the router first.
 	resume = m.blockMerges("eu")
 	m.increment(0, false)
 	progress, out := io.Pipe()
 	go func() { _ = out.CloseWithError(run(t.Context(), out, m.root, "drain", "us")) }()
 	first, _ := bufio.NewReader(progress).ReadString('\n')
-	routerHasNotMoved := strings.Contains(first, "under way to us") // The drain counts such a router as a request.
-	if !routerHasNotMoved && !strings.Contains(first, "eu has yet to apply") {
+	if !strings.Contains(first, "eu has yet to apply") {
 		t.Errorf("the drain does not wait for eu: %s", first)
 	}
 	resume()
@@ -171,6 +172,17 @@ func (m *maintenance) blockMerges(name string) (resume func()) {
 	_, err = tx.Exec("lock table profile in share mode")
 	m.must(err)
 	return func() { m.must(tx.Rollback()) }
+}
+
+// routerHoldsDown reports whether the router avoids a region because that lagged during an earlier move.
+func (m *maintenance) routerHoldsDown(name string) bool {
+	type region struct {
+		Region string
+		Held   bool
+	}
+	var status struct{ Regions []region }
+	m.must(request.GetJSON(m.t.Context(), m.client, m.router, "/router/status", &status))
+	return slices.Contains(status.Regions, region{Region: name, Held: true})
 }
 
 func (m *maintenance) terminate(name string) {
