@@ -62,6 +62,8 @@ func (p *page) tour(width int64, scheme string) {
 func (p *page) portrait(width int64, scheme string) {
 	evaluate[bool](p, `scrollTo(0, 0); true`)
 	if width == 1440 {
+		p.until("the regions have noticed all four cut links",
+			`[...document.querySelectorAll("#world tr")].filter(r => r.textContent.includes("no contact")).length === 4`, 10*time.Second)
 		p.view(images + "console-" + scheme + ".png")
 	} else {
 		p.picture(filepath.Join(p.t.ArtifactDir(), "phone.png"))
