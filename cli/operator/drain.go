@@ -146,41 +146,6 @@ func (r routerSet) drain(ctx context.Context, region string) error {
 	return fmt.Errorf("the drain of %s is undone: %w", region, refused)
 }
 
-func (r routerSet) awaitDrained(ctx context.Context, out io.Writer, region string) error {
-	waiting, cancel := context.WithTimeout(ctx, drainTimeout)
-	defer cancel()
-	left, noted := 0, time.Now()
-	err := poll.Until(waiting, 100*time.Millisecond, func() (bool, error) {
-		n, err := r.countActiveRequests(waiting, region)
-		if err != nil || n == 0 {
-			return true, err
-		}
-		left = n
-		if time.Since(noted) > 2*time.Second {
-			fmt.Fprintf(out, "%d requests are under way to %s\n", left, region)
-			noted = time.Now()
-		}
-		return false, nil
-	})
-	if err != nil && errors.Is(err, waiting.Err()) {
-		return fmt.Errorf("%s is drained, and %d requests to it have not ended: %w", region, left, err)
-	}
-	return err
-}
-
-// countActiveRequests returns the number of active requests to region across all routers. It adds one for each router that
-// still uses region because no other region has caught up.
-func (r routerSet) countActiveRequests(ctx context.Context, region string) (n int, err error) {
-	responses, errs := r.broadcast(ctx, http.MethodGet, "/router/status")
-	for _, status := range responses {
-		if status.CurrentUpstreamRegion == region {
-			n++
-		}
-		n += status.forRegion(region).ActiveRequests
-	}
-	return n, errors.Join(errs...)
-}
-
 // routerStatus is the subset of the /router/status response that `pangea drain` needs.
 type routerStatus struct {
 	CurrentUpstreamRegion string         `json:"current"`

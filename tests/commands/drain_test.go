@@ -1,12 +1,15 @@
 package commands_test
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
+	"io"
 	"net/http"
 	"strings"
 	"testing"
 
+	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/local/stack"
 )
 
@@ -78,5 +81,35 @@ func wantServedBy(t *testing.T, s *stack.Stack, want map[string]string) {
 		if got := resp.Header.Get("X-Served-By"); got != want[r.Name] {
 			t.Errorf("clients near %s are served by %q, want %q", r.Name, got, want[r.Name])
 		}
+	}
+}
+
+// A router keeps using a drained region while no other has its clients' writes. The command says so, and counts no request.
+func TestDrain_NamesTheRouterThatItWaitsFor(t *testing.T) {
+	t.Parallel()
+	root, s := startWorld(t, t.Output())
+	if err := s.StallCommits(t.Context(), "us", chaos.StallBeforeCommit); err != nil {
+		t.Fatal(err)
+	}
+	eu, _ := s.Topology().Region("eu")
+	for _, path := range []string{"/counter/a/incr", "/router/drain/eu"} {
+		resp, err := http.Post("http://"+eu.Router+path, "", nil)
+		if err != nil || resp.Body.Close() != nil || resp.StatusCode != http.StatusOK {
+			t.Fatal(resp, err)
+		}
+	}
+	wantServedBy(t, s, map[string]string{"eu": "eu"}) // The router finds that us is behind, and avoids it.
+	out, printed := io.Pipe()
+	go func() { printed.CloseWithError(run(t.Context(), printed, root, "drain", "eu")) }()
+	const want = "router-eu uses eu until another region is ready and has what its clients have seen\n"
+	lines := bufio.NewReader(out)
+	if line, err := lines.ReadString('\n'); line != want {
+		t.Errorf("got %q and %v, want %q", line, err, want)
+	}
+	if err := s.ResumeCommits(t.Context(), "us"); err != nil {
+		t.Fatal(err)
+	}
+	if rest, err := io.ReadAll(lines); err != nil || !strings.Contains(string(rest), "eu is drained") {
+		t.Errorf("after the heal, got %q and %v", rest, err)
 	}
 }
