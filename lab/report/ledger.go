@@ -141,5 +141,6 @@ func (l ledger) latency(writes string) string {
 	if len(medians) == 0 {
 		return notMeasured
 	}
-	return l.link("latency", fmt.Sprintf("%.1f to %.1f ms", slices.Min(medians), slices.Max(medians)))
+	bounds := []string{fmt.Sprintf("%.1f", slices.Min(medians)), fmt.Sprintf("%.1f", slices.Max(medians))}
+	return l.link("latency", strings.Join(slices.Compact(bounds), " to ")+" ms")
 }
