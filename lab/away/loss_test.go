@@ -20,7 +20,7 @@ func losses() *DataLossResult {
 	for _, k := range allWriteKinds() {
 		f.AckedWrites[k] = AckedWriteStats{Total: 2}
 	}
-	f.AckedWrites[WriteKind{"tags", ackLocal}] = AckedWriteStats{Total: 2, Lost: 1, OldestLostAge: 14600 * time.Microsecond}
+	f.AckedWrites[WriteKind{"prefs", ackLocal}] = AckedWriteStats{Total: 2, Lost: 1, OldestLostAge: 14600 * time.Microsecond}
 	return f
 }
 
@@ -43,8 +43,10 @@ func TestLoss_Claims(t *testing.T) {
 		{func(f *DataLossResult) { f.CasesWithoutPeerAckedWrite = 1 }, []string{"destroyed: in each mixed round, every region acknowledges durable writes of every class in the history"}},
 		{func(f *DataLossResult) { f.HistoryCheck.SelfTestFailure = "a lost tag" }, []string{planted}},
 		{func(f *DataLossResult) {
-			f.AckedWrites[WriteKind{"tags", ackLocal}] = AckedWriteStats{2, 1, time.Second}
-		}, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: the RPO of tags with `X-Ack: local` is below 1s"}},
+			f.AckedWrites[WriteKind{"prefs", ackLocal}] = AckedWriteStats{2, 1, time.Second}
+		}, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: the RPO of prefs with `X-Ack: local` is below 1s"}},
+		{func(f *DataLossResult) { f.AckedWrites[WriteKind{"tags", ackLocal}] = AckedWriteStats{2, 1, 0} }, []string{"destroyed: the RPO of tags with `X-Ack: local` is 0"}},
+		{func(f *DataLossResult) { f.AckedWrites[WriteKind{"counter", ackLocal}] = AckedWriteStats{2, 1, 0} }, []string{"destroyed: the RPO of counter with `X-Ack: local` is 0"}},
 		{func(f *DataLossResult) { f.AckedWrites[WriteKind{stockClass, ackPeer}] = AckedWriteStats{2, 1, 0} }, []string{"destroyed: the RPO of stock with `X-Ack: peer` is 0"}},
 	} {
 		f := losses()

@@ -132,6 +132,9 @@ func (f *DataLossResult) assertRPO(of report.AssertionGroup, k WriteKind) {
 	a, text := f.AckedWrites[k], fmt.Sprintf("the RPO of %s with `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == faultDestroyed && k.Ack == ackLocal {
 		of.AssertTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text+" is below 1s", "%s", a)
+		if k.Class == workload.Counter.String() || k.Class == workload.Tags.String() {
+			of.AssertSpeed(a.Total > 0 && a.Lost == 0, text+" is 0", "%s", a) // This depends on how soon a write is shipped.
+		}
 		return
 	}
 	wrong := 0

@@ -11,7 +11,7 @@ import (
 
 const (
 	// The required and the desired catch-up rate of a link, in events per second.
-	minEventRate, targetEventRate = 30_000, 100_000
+	minEventRate, desiredEventRate = 30_000, 100_000
 	// minBacklogForRateCheck is the smallest backlog, in events, for which the catch-up rate is checked. With fewer events, the
 	// time to reconnect distorts the rate.
 	minBacklogForRateCheck = 10 * minEventRate
@@ -42,8 +42,8 @@ func (f *catchUpResults) description() string {
 	return fmt.Sprintf("The relay is off, because it would carry the log of %[1]s to %[2]s around the cut. In each round the link by which "+
 		"%[2]s reads it is cut, and %[1]s alone is written to: %[3]s for %[4]v, by wrk. When the other regions have all those writes, the link is "+
 		"healed, with no further load. The backlog of %[2]s is sampled every 100 ms. The first rate counts from the healing; the second "+
-		"omits the time to reconnect. The target is %[5]d events/s.",
-		f.FromRegion, f.ToRegion, f.Load.DescribeRate(), f.Load.Duration, targetEventRate)
+		"omits the time to reconnect. The claim requires %[5]d events/s, and %[6]d are desired.",
+		f.FromRegion, f.ToRegion, f.Load.DescribeRate(), f.Load.Duration, minEventRate, desiredEventRate)
 }
 
 func roundsTable(rounds []*roundResult) report.Table {
