@@ -69,6 +69,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	queueEntryInserts(batch, c.entries())
 	queuePositionUpserts(batch, c.Positions)
 	if err := w.checkCommitOutcome(w.send(ctx, batch)); err != nil {
+		w.keyWindow = keyWindow{} // The cause may be an idempotency key that somebody has inserted by hand.
 		if errors.Is(err, ErrUnknownOutcome) || errors.Is(err, region.ErrFenced) {
 			w.store.cache.Clear() // The database may have changed, so any cached row may be stale.
 		}

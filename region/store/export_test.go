@@ -110,3 +110,8 @@ func (s *Store) AssumeColdData(overhead time.Duration) {
 
 // PoolQueries returns how often a connection was taken from the shared pool.
 func (s *Store) PoolQueries() int64 { return s.pool.Stat().AcquireCount() }
+
+const MaxKeysInWindow = maxKeysInWindow
+
+// KeysInWindow returns the number of idempotency keys that the session holds in memory.
+func (w *Session) KeysInWindow() int { return len(w.keyWindow.inserted) }

@@ -34,7 +34,7 @@ func (w *Session) loadReadSet(ctx context.Context, rows *state.Rows) error {
 		class.queueReads(batch, rows)
 	}
 	w.store.classes.queueGCSweepReads(batch, rows)
-	queueReadIdempotency(batch, rows.Idempotency)
+	w.queueReadIdempotency(batch, rows.Idempotency)
 	queueReadErasures(batch, rows.Erasures)
 	for again := prefs.queueReads(batch); batch.Len() > 0; again = again && prefs.queueReads(batch) {
 		if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
@@ -167,7 +167,7 @@ func (w *Session) queueRowWrites(b *bulk.Batch, rows *state.Rows) int32 {
 	if version > w.schemaVersion {
 		b.Queue(raiseSchemaVersion, version)
 	}
-	queueWriteIdempotency(b, rows.Idempotency)
+	w.queueWriteIdempotency(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)
 	w.queueSpellingNote(b, rows)
 	return version

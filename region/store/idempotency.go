@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,13 +15,17 @@ import (
 )
 
 // queueReadIdempotency queues a query for the stored result of each idempotency key in the map cells, and puts the
-// results into that map.
-func queueReadIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
+// results into that map. It skips the keys that are known to be new.
+func (w *Session) queueReadIdempotency(b *pgx.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	if len(cells) == 0 {
 		return
 	}
-	b.Queue(`select key, hash, outcome, value, vector, position, seq from idempotency where key = any($1)`,
-		slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
+	w.keyWindow.queueRenewalIfDue(b, time.Now())
+	keys := slices.DeleteFunc(slices.Collect(maps.Keys(cells)), w.keyWindow.knownAbsent)
+	if len(keys) == 0 {
+		return
+	}
+	b.Queue(`select key, hash, outcome, value, vector, position, seq from idempotency where key = any($1)`, keys).Query(func(rows pgx.Rows) error {
 		var (
 			key, vector, position string
 			hash                  []byte
@@ -52,11 +57,12 @@ var insertIdempotency = bulk.Insert("idempotency", "key text, hash bytea, outcom
 
 // queueWriteIdempotency queues an insert of the result for each new idempotency key. The request's flags are appended
 // to its hash as one byte, which older builds ignore.
-func queueWriteIdempotency(b *bulk.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
+func (w *Session) queueWriteIdempotency(b *bulk.Batch, cells map[string]*state.RowChange[state.StoredResult]) {
 	for key, cell := range cells {
 		if cell.Old.KeyAlreadyUsed() || !cell.New.KeyAlreadyUsed() {
 			continue
 		}
+		w.keyWindow.add(key)
 		r, origin := cell.New.Result, ""
 		if r.Position.Seq != 0 {
 			origin = r.Position.Origin.String()

@@ -39,6 +39,7 @@ type Session struct {
 	id                   uuid.UUID  // session ID, stored in log_head.writer by each commit
 	batch                bulk.Batch // reused by each commit
 	prefs                prefsTx
+	keyWindow            keyWindow
 	nextPackingAttemptAt time.Time
 	headLocation         headLocation
 	isReadOnly           bool

@@ -15,6 +15,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -24,11 +25,11 @@ import (
 func TestDo_CostOfASmallCommit(t *testing.T) {
 	r, wire := newCountingRig(t)
 	keys := 0
-	idempotent := func(n int) func() []region.Write {
+	numbered := func() string { keys++; return fmt.Sprint("key", keys) }
+	idempotent := func(n int, newKey func() string) func() []region.Write {
 		return func() (writes []region.Write) {
 			for range n {
-				keys++
-				writes = append(writes, region.Write{Op: region.IncrCounter, Key: "a", Amount: 1, Idempotency: region.Idempotency{Key: fmt.Sprint("key", keys)}})
+				writes = append(writes, region.Write{Op: region.IncrCounter, Key: "a", Amount: 1, Idempotency: region.Idempotency{Key: newKey()}})
 			}
 			return writes
 		}
@@ -43,8 +44,10 @@ func TestDo_CostOfASmallCommit(t *testing.T) {
 		{"an increment", only(incr("a")), commitCost{statements: 4, roundTrips: 1, allocations: 93}},
 		{"a profile", only(region.Write{Op: region.PutProfile, Key: "a", Value: "1"}), commitCost{statements: 4, roundTrips: 1, allocations: 92}},
 		// One more statement stores the idempotency keys, and a query before the commit looks them up.
-		{"one idempotency key", idempotent(1), commitCost{statements: 6, roundTrips: 2, allocations: 138}},
-		{"ten idempotency keys", idempotent(10), commitCost{statements: 6, roundTrips: 2, allocations: 235}},
+		{"one idempotency key", idempotent(1, numbered), commitCost{statements: 6, roundTrips: 2, allocations: 138}},
+		{"ten idempotency keys", idempotent(10, numbered), commitCost{statements: 6, roundTrips: 2, allocations: 235}},
+		// The clients' keys need no query, because they are known to be new.
+		{"a UUIDv7", idempotent(1, request.NewIdempotencyKey), commitCost{statements: 5, roundTrips: 1, allocations: 105}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := measureCommits(t, r, wire, test.writes)

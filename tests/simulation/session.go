@@ -128,13 +128,13 @@ func (s *writerSession) readTables() (*tables, error) {
 	return t, err
 }
 
-// LoadReadSet implements writer.Session. It simulates the row cache: once reads are enabled, only handles and idempotency keys
-// cost a database query.
+// LoadReadSet implements writer.Session. It simulates the row cache and the window of idempotency keys: once reads are
+// enabled, only handles cost a database query.
 func (s *writerSession) LoadReadSet(_ context.Context, rows *state.Rows) (err error) {
 	s.store.mu.Lock()
 	t := s.lastCommittedTables
 	s.store.mu.Unlock()
-	if s.readableSessionNumber == 0 || len(rows.Handle)+len(rows.Idempotency) > 0 {
+	if s.readableSessionNumber == 0 || len(rows.Handle) > 0 {
 		t, err = s.readTables()
 	}
 	if err == nil {
