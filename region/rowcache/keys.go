@@ -1,6 +1,7 @@
 package rowcache
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/bits-and-blooms/bloom/v3"
@@ -53,7 +54,7 @@ func (s *keyFilter) recordDeletion() {
 
 // mayContain reports whether key may have been added. False positives are possible, false negatives are not.
 func (s *keyFilter) mayContain(key string) bool {
-	for _, f := range s.filters {
+	for _, f := range slices.Backward(s.filters) { // The last filters have most of the keys.
 		if f.TestString(key) {
 			return true
 		}

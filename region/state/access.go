@@ -45,6 +45,7 @@ func AccessesOfWrites(writes []region.Write) []Access {
 // AccessesOfEntries returns an Access for each run of events on one record.
 func AccessesOfEntries(entries []*region.Entry) (all []Access) {
 	for _, e := range entries {
+		all = slices.Grow(all, len(e.Events))
 		for i := range e.Events {
 			ev := &e.Events[i]
 			if ev.Kind == region.PinnedPlaceholder {
@@ -100,6 +101,13 @@ func (a *Access) Affects(ix index.Stored) bool {
 	return !ix.Stale && ix.Class == a.Class && ix.Covers(a.Key) && (a.IndexChange == nil || a.IndexChange.ID == ix.ID)
 }
 
+// writesFieldOf reports whether a writes one of the fields by which d orders prefs.
+func (a *Access) writesFieldOf(d index.Definition) bool {
+	return slices.ContainsFunc(a.Members, func(m region.Field) bool {
+		return slices.ContainsFunc(d.Fields, func(f index.Field) bool { return f.Name == m.Name })
+	})
+}
+
 // IndexEntries returns the entries of d that a is likely to delete or insert. Some may be zero. stored returns the current
 // value of one of the record's fields, or of the whole profile or counter for the name "".
 func (a *Access) IndexEntries(d index.Definition, stored func(name string) string) (entries []index.Entry) {
@@ -108,6 +116,9 @@ func (a *Access) IndexEntries(d index.Definition, stored func(name string) strin
 			entries = append(entries, index.TagEntry(a.Key, tag.Name))
 		}
 		return entries
+	}
+	if d.Class == region.Prefs && len(a.Members) > 0 && !a.writesFieldOf(d) {
+		return nil
 	}
 	before := entryOf(d, a.Key, stored)
 	if len(a.Members) == 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -85,7 +86,10 @@ func (r *readBatcher[K, R]) run() {
 	}
 }
 
+// takePending first lets the goroutines run that are ready. On busy processors these are further requests, whose keys
+// then share the query. Go would otherwise run a new goroutine ahead of them.
 func (r *readBatcher[K, R]) takePending() *readBatch[R] {
+	runtime.Gosched()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b := r.pendingBatch

@@ -36,8 +36,11 @@ type coldDetector struct {
 	cannotSample                              atomic.Bool // true if the server refuses selectPagesRead; the data then counts as cold
 }
 
-func (d *coldDetector) isCold() bool {
-	return int64(time.Since(d.start)) < d.coldUntil.Load() && d.coldPages.Load() >= minColdPages || d.cannotSample.Load()
+func (d *coldDetector) isCold() bool { return d.isColdAfter(0) }
+
+// isColdAfter reports whether the data will still count as cold after the given time, without a further sample.
+func (d *coldDetector) isColdAfter(later time.Duration) bool {
+	return int64(time.Since(d.start)+later) < d.coldUntil.Load() && d.coldPages.Load() >= minColdPages || d.cannotSample.Load()
 }
 
 // takeSample reports whether the caller's query is the next sample. Bulk work has samples of its own, because many
@@ -62,18 +65,28 @@ func sampleIf(isSample bool, keys int) *readSample {
 	return &readSample{keys}
 }
 
-// sampled returns the queries of b between two readings of the counter of pages. It must be sent at once.
-func (s *Store) sampled(b *pgx.Batch, sample *readSample) *pgx.Batch {
+// counterQuery returns selectPagesRead and its arguments. That query costs more than most that it measures, so only the
+// time is read while the data is certain to count as cold for a while.
+func (s *Store) counterQuery() (sql string, args []any) {
+	if s.cold.isColdAfter(coldPeriod * 9 / 10) {
+		return "select 0::bigint, clock_timestamp()", nil
+	}
 	tables := append(s.recordTables(), "idempotency")
 	for _, ix := range s.Indexes() {
 		tables = append(tables, indexTable(ix.ID))
 	}
+	return selectPagesRead, []any{tables}
+}
+
+// sampled returns the queries of b between two readings of the counter of pages. It must be sent at once.
+func (s *Store) sampled(b *pgx.Batch, sample *readSample) *pgx.Batch {
+	sql, args := s.counterQuery()
 	var before, after int64
 	var begun, ended time.Time
 	all, sent := &pgx.Batch{}, time.Now()
-	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error { return row.Scan(&before, &begun) })
+	all.Queue(sql, args...).QueryRow(func(row pgx.Row) error { return row.Scan(&before, &begun) })
 	all.QueuedQueries = append(all.QueuedQueries, b.QueuedQueries...)
-	all.Queue(selectPagesRead, tables).QueryRow(func(row pgx.Row) error {
+	all.Queue(sql, args...).QueryRow(func(row pgx.Row) error {
 		if err := row.Scan(&after, &ended); err != nil {
 			return err
 		}

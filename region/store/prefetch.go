@@ -2,13 +2,12 @@ package store
 
 import (
 	"context"
-	"hash/maphash"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -20,8 +19,6 @@ const (
 	maxQueuedAccesses = 50_000
 	// prefetchTimeout is how long a caller waits for its prefetch.
 	prefetchTimeout = 3 * time.Second
-	// recentAccessPeriod is how long the pages of an access are assumed to stay in memory.
-	recentAccessPeriod = 5 * time.Second
 )
 
 // Prefetch loads the rows that a transaction will read into the cache, and makes Postgres read the pages that it will
@@ -38,7 +35,7 @@ func (s *Store) Prefetch(ctx context.Context, isBulk bool, accesses func() []sta
 	if !isCold && !s.cold.takeSample(isBulk) || !s.cache.ReadersEnabled() {
 		return
 	}
-	all := slices.DeleteFunc(accesses(), func(a state.Access) bool { return s.recentAccesses.add(&a, time.Since(s.cold.start)) })
+	all := s.recentAccesses.filter(accesses(), time.Since(s.cold.start))
 	if !isCold {
 		n := min(len(all), maxAccessesPerQuery)
 		if !isBulk { // A request does not wait for a sample.
@@ -51,34 +48,6 @@ func (s *Store) Prefetch(ctx context.Context, isBulk bool, accesses func() []sta
 		all = all[n:]
 	}
 	q.wait(ctx, all, false)
-}
-
-// recentAccesses holds hashes of the latest accesses, which need no second prefetch. That a row is in the cache does
-// not suffice: Postgres may have evicted the page that the commit writes.
-type recentAccesses struct {
-	seed   maphash.Seed
-	hashes [4096]atomic.Uint64
-}
-
-// add records a, and reports whether an equal access is recorded already.
-func (r *recentAccesses) add(a *state.Access, now time.Duration) (isRecent bool) {
-	key := a.IdempotencyKey
-	if len(key) >= 36 && key[13] == '-' && key[14] == '7' { // The UUIDv7 of one minute share a few pages.
-		key = key[:8]
-	}
-	hash := maphash.Comparable(r.seed, struct {
-		region.Ref
-		whole, lifecycle bool
-		idempotencyKey   string
-		period           time.Duration
-	}{a.Ref, a.ReadsWhole, a.WritesLifecycle, key, now / recentAccessPeriod})
-	if a.IndexChange != nil {
-		hash += maphash.Comparable(r.seed, a.IndexChange.ID)
-	}
-	for _, m := range a.Members {
-		hash += maphash.String(r.seed, m.Name)
-	}
-	return r.hashes[hash%uint64(len(r.hashes))].Swap(hash) == hash
 }
 
 // prefetchQueue spreads accesses over up to half of the pool, in the order of their arrival. The accesses of callers
@@ -140,6 +109,7 @@ func (q *prefetchQueue) push(accesses []state.Access, call *prefetchCall) bool {
 
 // take returns one worker's share of the waiting accesses. If there are none, the worker must end.
 func (q *prefetchQueue) take() []queuedAccess {
+	runtime.Gosched() // See readBatcher.takePending.
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	share := min((len(q.waiting)+q.workers-1)/q.workers, maxAccessesPerQuery)

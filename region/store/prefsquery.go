@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 
@@ -127,6 +126,13 @@ func (f *prefsPrefetch) remainingFields(first *prefetchBatch) *pgx.Batch {
 
 // value returns the value of a prefetched field, or "".
 func (f *prefsPrefetch) value(key, name string) string {
-	record, _ := newPrefsRecord(f.records[key])
-	return cmp.Or(record.field(name).Value, f.values[state.Member{Key: key, Name: name}])
+	value := f.values[state.Member{Key: key, Name: name}]
+	for _, row := range f.records[key] {
+		_ = forEachField(row.Name, row.Value, func(field string, r crdt.Register) { // The writer reports a damaged row.
+			if field == name {
+				value = r.Value
+			}
+		})
+	}
+	return value
 }

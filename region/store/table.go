@@ -72,13 +72,15 @@ func (t *classTable[K, R]) forEachDigestRow(ctx context.Context, tx pgx.Tx, visi
 }
 
 // selectMembersSQL returns a query for tags or fields of records. It selects the first $2 rows of each key in $1. It
-// also selects specific tags or fields, whose keys and names are in the parallel arrays $3 and $4.
+// also selects specific tags or fields, whose keys and names are in the parallel arrays $3 and $4. A plain UNION
+// would allocate a hash table in each call.
 func selectMembersSQL(table, member, columns string) string {
 	return fmt.Sprintf(`
-		select t.* from unnest($1::text[]) as whole(key) cross join lateral (
-			select %[3]s from %[1]s where %[1]s.key = whole.key order by %[2]s limit $2) t
-		union
-		select t.* from unnest($3::text[], $4::text[]) as want(key, member) cross join lateral (
-			select %[3]s from %[1]s where %[1]s.key = want.key and %[1]s.%[2]s = want.member offset 0) t
-		order by key, %[2]s`, table, member, columns)
+		select distinct on (key, %[2]s, origin) * from (
+			select t.* from unnest($1::text[]) as whole(key) cross join lateral (
+				select %[3]s from %[1]s where %[1]s.key = whole.key order by %[2]s limit $2) t
+			union all
+			select t.* from unnest($3::text[], $4::text[]) as want(key, member) cross join lateral (
+				select %[3]s from %[1]s where %[1]s.key = want.key and %[1]s.%[2]s = want.member offset 0) t
+		) found order by key, %[2]s, origin`, table, member, columns)
 }
