@@ -37,6 +37,12 @@ func tryToStoreNewKeys(t *testing.T, session *store.Session, keys ...string) (ad
 	return added, session.Commit(t.Context(), &store.Commit{Rows: rows, LedgerDelta: &state.LedgerDelta{}})
 }
 
+// skewedKey returns a UUIDv7 of a client whose clock is ahead by skew.
+func skewedKey(skew time.Duration) string {
+	millis := time.Now().Add(skew).UnixMilli()
+	return fmt.Sprintf("%08x-%04x%s", millis>>16, millis&0xffff, request.NewIdempotencyKey()[13:])
+}
+
 // Each key is new once, whatever the client's clock shows, and whether or not the window has moved since.
 func TestIdempotencyKeys_AreFoundAgain(t *testing.T) {
 	t.Parallel()
@@ -56,8 +62,7 @@ func TestIdempotencyKeys_AreFoundAgain(t *testing.T) {
 	addWithSkewedClocks := func() {
 		t.Helper()
 		for _, skew := range []time.Duration{0, -time.Hour, -time.Second, 0, time.Second, time.Hour, 0} {
-			millis := time.Now().Add(skew).UnixMilli()
-			add(fmt.Sprintf("%08x-%04x%s", millis>>16, millis&0xffff, request.NewIdempotencyKey()[13:]))
+			add(skewedKey(skew))
 		}
 		add(fmt.Sprint("order-", len(all)))
 	}
@@ -68,12 +73,11 @@ func TestIdempotencyKeys_AreFoundAgain(t *testing.T) {
 	addWithSkewedClocks()
 
 	many := make([]string, store.MaxKeysInWindow)
-	time.Sleep(time.Second) // The window begins after the key whose clock was a second ahead.
 	for i := range many {
-		many[i] = request.NewIdempotencyKey()
+		many[i] = skewedKey(2 * time.Second) // These follow the earlier keys of the window.
 	}
 	add(many...)
-	add(request.NewIdempotencyKey())
+	add(skewedKey(3 * time.Second))
 	if n := session.KeysInWindow(); n != 1 {
 		t.Errorf("the window has %d keys, want a new window with the last key", n)
 	}
