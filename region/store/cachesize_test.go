@@ -28,6 +28,7 @@ func TestCache_EstimatesItsMemory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, session := openAt(t, database(t), 1<<16)
+			waitForBloomFilters(t, s) // Until then, a commit caches only a few of its new sets and prefs.
 			for _, w := range writes {
 				for batch := range 10 {
 					var some []region.Write
@@ -42,6 +43,9 @@ func TestCache_EstimatesItsMemory(t *testing.T) {
 			before := liveHeap()
 			estimated := float64(s.ClearCache())
 			measured := before - liveHeap()
+			if estimated < 1e6 {
+				t.Fatalf("the cache has estimated %.0f bytes, too few for 5,000 records", estimated)
+			}
 			if measured > 1.2*estimated || measured < 0.7*estimated {
 				t.Errorf("the cache has estimated %.0f bytes, and took %.0f", estimated, measured)
 			}

@@ -118,7 +118,7 @@ func TestPrefs_ScansCoverBothTables(t *testing.T) {
 		listed = append(listed, fmt.Sprintf("%s %t %d", item.Key, item.Exists, len(item.Members)))
 	}
 	want("list", "[a true 1 b true 1 c true 0]", listed, err)
-	r.waitForBloomFilter()
+	waitForBloomFilters(r.t, r.store)
 	for _, key := range []string{"a", "b", "c"} {
 		_, _, exists, err := r.store.Prefs(ctx, key)
 		want("existence of "+key, "true", exists, err)
@@ -127,9 +127,9 @@ func TestPrefs_ScansCoverBothTables(t *testing.T) {
 	want("erasable records", "2", len(found), err)
 }
 
-func (r packingRig) waitForBloomFilter() {
-	regiontest.Eventually(r.t, regiontest.Timeout, func() string {
-		if !r.store.KnowsAllPrefsKeys() {
+func waitForBloomFilters(t testing.TB, s *store.Store) {
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if !s.KnowsAllKeys() {
 			return "the scan of keys has not ended"
 		}
 		return ""

@@ -22,13 +22,14 @@ func (w *Session) EnablePackingNow(ctx context.Context) error {
 	return w.EnablePacking(ctx)
 }
 
-// KnowsAllPrefsKeys starts the scan that fills the Bloom filter of prefs, and reports whether it has ended.
-func (s *Store) KnowsAllPrefsKeys() bool {
+// KnowsAllKeys starts the scans that fill the Bloom filters of prefs and tags, and reports whether they have ended.
+func (s *Store) KnowsAllKeys() bool {
 	s.classes.prefs.startKeyScan()
-	return s.classes.prefs.cache.Has("an absent key")
+	s.classes.tags.startKeyScan()
+	return s.classes.prefs.cache.Has("an absent key") && s.classes.tags.cache.Has("an absent key")
 }
 
-// ReadPrefsKeys reads one page of that scan.
+// ReadPrefsKeys reads one page of the scan of prefs.
 func (s *Store) ReadPrefsKeys(ctx context.Context, after string) ([]string, error) {
 	keys, _, err := s.classes.prefs.readKeys(ctx, after)
 	return keys, err

@@ -28,7 +28,7 @@ func TestPrefs_QueriesReadFewRows(t *testing.T) {
 					r.enable("")
 					analyze += "_field"
 				}
-				if r.waitForBloomFilter(); tables == "tiny" {
+				if waitForBloomFilters(r.t, r.store); tables == "tiny" {
 					r.insertRecords(1, 2, isPacked)
 				}
 				if tables != "new" {
