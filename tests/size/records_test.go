@@ -109,17 +109,22 @@ func (w *world) addIndex(t *testing.T) {
 	}
 	t.Cleanup(func() { declare("city") })
 	declare("city", "email")
+	showedProgress := false
 	for name := range w.regions {
-		w.awaitIndex(t, name, "by_email")
+		showedProgress = w.awaitIndex(t, name, "by_email") || showedProgress
+	}
+	if !showedProgress && w.isLarge() {
+		t.Error("no region has shown the progress of the build")
 	}
 }
 
-// awaitIndex waits until a region has built an index, and checks that it has an entry for each user.
-func (w *world) awaitIndex(t *testing.T, regionName, indexName string) {
+// awaitIndex waits until a region has built an index, and checks that it has an entry for each user. It reports
+// whether the region showed a progress between 10 and 99 % meanwhile.
+func (w *world) awaitIndex(t *testing.T, regionName, indexName string) (showedProgress bool) {
 	logged := 0
 	w.await(t, fmt.Sprintf("%s has built %s", regionName, indexName), func() bool {
 		return slices.ContainsFunc(w.status(regionName).Indexes, func(ix region.IndexStatus) bool {
-			if ix.Name == indexName && ix.Percent >= logged+10 {
+			if ix.Name == indexName && ix.Percent >= logged+10 && ix.Percent < 100 {
 				logged = ix.Percent
 				t.Logf("%s has built %d %% of %s", regionName, ix.Percent, indexName)
 			}
@@ -132,4 +137,5 @@ func (w *world) awaitIndex(t *testing.T, regionName, indexName string) {
 	if must(t, w.regions[regionName].Get("/index/"+indexName+"?count=true", &found)); found.Count != w.users {
 		t.Errorf("%s counts %d entries of %s, want %d", regionName, found.Count, indexName, w.users)
 	}
+	return logged > 0
 }

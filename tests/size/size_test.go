@@ -28,21 +28,22 @@ const (
 )
 
 type operation struct {
-	name string
-	run  func(*world, *testing.T)
+	name    string
+	prepare func(*world, *testing.T) // if not nil, runs before the measurement
+	run     func(*world, *testing.T)
 }
 
 func operations() []operation {
 	return []operation{
-		{"import", (*world).importUsers},
-		{"restart all", (*world).restart},
-		{"export", besideWrites((*world).export)},
-		{"erase a person", besideWrites((*world).erase)},
-		{"back up", besideWrites((*world).backUp)},
-		{"restore", besideWrites((*world).restore)},
-		{"rebuild", besideWrites((*world).rebuild)},
-		{"add an index", besideWrites((*world).addIndex)},
-		{"verify", (*world).verify},
+		{name: "import", run: (*world).importUsers},
+		{name: "start all", prepare: (*world).down, run: (*world).startAll},
+		{name: "export", run: besideWrites((*world).export)},
+		{name: "erase a person", run: besideWrites((*world).erase)},
+		{name: "back up", run: besideWrites((*world).backUp)},
+		{name: "restore", prepare: (*world).deleteLogs, run: besideWrites((*world).restore)},
+		{name: "rebuild", run: besideWrites((*world).rebuild)},
+		{name: "add an index", run: besideWrites((*world).addIndex)},
+		{name: "verify", run: (*world).verify},
 	}
 }
 
@@ -82,6 +83,9 @@ func operate(t *testing.T, name string, records int, keptIn string) map[string]c
 				continue
 			}
 			t.Run(op.name, func(t *testing.T) {
+				if op.prepare != nil {
+					op.prepare(w, t)
+				}
 				c := w.measure(func() { op.run(w, t) })
 				costs[op.name] = c
 				t.Log(c)

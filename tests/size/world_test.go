@@ -17,6 +17,7 @@ import (
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/lab/meter"
+	"github.com/pangea-db/pangea/lab/population"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
@@ -98,6 +99,9 @@ func createRoot(t *testing.T, keptIn string) string {
 
 // markerFile is in each world of this suite. It holds the number of users once they are imported.
 const markerFile = "imported-users"
+
+// isLarge reports whether long operations last long enough to be observed and interrupted.
+func (w *world) isLarge() bool { return w.users*population.RecordsPerUser >= minRecords }
 
 // timeout bounds one command or wait. It is about ten times what the slowest needs.
 func (w *world) timeout() time.Duration {
