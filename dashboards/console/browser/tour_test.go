@@ -62,8 +62,9 @@ func (p *page) tour(width int64, scheme string) {
 func (p *page) portrait(width int64, scheme string) {
 	evaluate[bool](p, `scrollTo(0, 0); true`)
 	if width == 1440 {
+		// If the last entry that crossed a link depends on one that did not, the link shows that wait instead of its silence.
 		p.until("the regions have noticed all four cut links",
-			`[...document.querySelectorAll("#world tr")].filter(r => r.textContent.includes("no contact")).length === 4`, 10*time.Second)
+			`[...document.querySelectorAll("#world tr")].filter(r => /no contact|waits for writes of/.test(r.textContent)).length === 4`, 10*time.Second)
 		p.view(images + "console-" + scheme + ".png")
 	} else {
 		p.picture(filepath.Join(p.t.ArtifactDir(), "phone.png"))
