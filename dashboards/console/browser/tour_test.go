@@ -17,7 +17,7 @@ func TestTour_KeepsItsPromises(t *testing.T) {
 	s := world(t)
 	for _, width := range []int64{1440, 390} {
 		for _, scheme := range []string{"light", "dark"} {
-			t.Run(fmt.Sprint(width, " ", scheme), func(t *testing.T) {
+			passed := t.Run(fmt.Sprint(width, " ", scheme), func(t *testing.T) {
 				p := open(t, "http://"+s.Topology().Regions[0].Router+"/")
 				if width == 390 {
 					p.look(width, 844, scheme, chromedp.EmulateMobile)
@@ -26,6 +26,9 @@ func TestTour_KeepsItsPromises(t *testing.T) {
 				}
 				p.tour(width, scheme)
 			})
+			if !passed {
+				return // The cases share the world, and a failed tour leaves its faults in it.
+			}
 		}
 	}
 }
