@@ -52,16 +52,17 @@ func TestOperations(t *testing.T) {
 	if err != nil || records < minRecords {
 		t.Fatalf("PANGEA_SIZE_RECORDS must be a whole number of at least %d", minRecords)
 	}
-	small := operate(t, "tenth", records/10, "")
-	large := operate(t, "whole", records, os.Getenv("PANGEA_SIZE_WORLD"))
+	users := records / population.RecordsPerUser
+	tenth, whole := start(t, users/10, ""), start(t, users, os.Getenv("PANGEA_SIZE_WORLD"))
 
 	var table strings.Builder
 	fmt.Fprintf(&table, "With %s · %s records:\n", humanize.Comma(int64(records/10)), humanize.Comma(int64(records)))
 	table.WriteString("| operation | seconds | ratio | region, MB | Postgres, MB | command, MB |\n|---|---:|---:|---:|---:|---:|\n")
 	for _, op := range operations() {
-		s, l := small[op.name], large[op.name]
+		// The worlds take turns, because the speed of a machine can change by more than maxGrowth allows within an hour.
+		s, l := op.runIn(t, "tenth", tenth), op.runIn(t, "whole", whole)
 		if s.elapsed == 0 || l.elapsed == 0 {
-			continue // The operation has failed, or was not selected.
+			continue
 		}
 		growth := l.elapsed.Seconds() / s.elapsed.Seconds()
 		fmt.Fprintf(&table, "| %s | %.0f · %.0f | %.1f | %d · %d | %d · %d | %d · %d |\n", op.name, s.elapsed.Seconds(), l.elapsed.Seconds(), growth,
@@ -73,29 +74,22 @@ func TestOperations(t *testing.T) {
 	t.Log(table.String())
 }
 
-// operate runs all operations in one world, and returns the cost of those that have ended.
-func operate(t *testing.T, name string, records int, keptIn string) map[string]cost {
-	costs := map[string]cost{}
-	t.Run(name, func(t *testing.T) {
-		w := start(t, records/population.RecordsPerUser, keptIn)
-		for _, op := range operations() {
-			if op.name == "import" && w.hasUsers() {
-				continue
-			}
-			t.Run(op.name, func(t *testing.T) {
-				if op.prepare != nil {
-					op.prepare(w, t)
-				}
-				c := w.measure(func() { op.run(w, t) })
-				costs[op.name] = c
-				t.Log(c)
-				if c.region == 0 || c.region > maxRegionMemory {
-					t.Errorf("a region took %d MB, want at most %.0f", c.region/1e6, maxRegionMemory/1e6)
-				}
-			})
+// runIn runs the operation in a subtest. The cost is zero if the operation was not needed, was not selected, or has not ended.
+func (op operation) runIn(t *testing.T, worldName string, w *world) (c cost) {
+	if op.name == "import" && w.hasUsers() {
+		return c
+	}
+	t.Run(worldName+"/"+op.name, func(t *testing.T) {
+		if op.prepare != nil {
+			op.prepare(w, t)
+		}
+		c = w.measure(func() { op.run(w, t) })
+		t.Log(c)
+		if c.region == 0 || c.region > maxRegionMemory {
+			t.Errorf("a region took %d MB, want at most %.0f", c.region/1e6, maxRegionMemory/1e6)
 		}
 	})
-	return costs
+	return c
 }
 
 func must(t *testing.T, err error) {
