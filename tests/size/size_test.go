@@ -53,7 +53,8 @@ func TestOperations(t *testing.T) {
 		t.Fatalf("PANGEA_SIZE_RECORDS must be a whole number of at least %d", minRecords)
 	}
 	users := records / population.RecordsPerUser
-	tenth, whole := start(t, users/10, ""), start(t, users, os.Getenv("PANGEA_SIZE_WORLD"))
+	whole := start(t, users, os.Getenv("PANGEA_SIZE_WORLD")) // A kept world has fixed ports, so it must bind them first.
+	tenth := start(t, users/10, "")
 
 	var table strings.Builder
 	fmt.Fprintf(&table, "With %s · %s records:\n", humanize.Comma(int64(records/10)), humanize.Comma(int64(records)))
