@@ -81,8 +81,8 @@ func try(t *testing.T, p person, program, commit string) {
 func use(t *testing.T, pangea func(args ...string) string) {
 	t.Helper()
 	defer pangea("clean") // what has failed half-way, too
-	pangea("up", "--ports", "+10500")
-	routers := []string{"127.0.0.1:18581", "127.0.0.1:18582", "127.0.0.1:18583"}
+	pangea("up", "--ports", "+700") // Other tests choose their ports between 10,000 and 20,000.
+	routers := []string{"127.0.0.1:8781", "127.0.0.1:8782", "127.0.0.1:8783"}
 	for _, router := range routers {
 		call(t, http.MethodPost, "http://"+router+"/counter/a/incr")
 	}
