@@ -60,7 +60,7 @@ func TestOperations(t *testing.T) {
 	fmt.Fprintf(&table, "With %s · %s records:\n", humanize.Comma(int64(records/10)), humanize.Comma(int64(records)))
 	table.WriteString("| operation | seconds | ratio | region, MB | Postgres, MB | command, MB |\n|---|---:|---:|---:|---:|---:|\n")
 	for _, op := range operations() {
-		// The worlds take turns, because the speed of a machine can change by more than maxGrowth allows within an hour.
+		// Both worlds run an operation before either runs the next, so that a change in the machine's speed affects both.
 		s, l := op.runIn(t, "tenth", tenth), op.runIn(t, "whole", whole)
 		if s.elapsed == 0 || l.elapsed == 0 {
 			continue
