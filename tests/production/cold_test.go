@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strconv"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
@@ -106,15 +108,18 @@ func TestCatchUp(t *testing.T) {
 func TestTwiceTheCapacity(t *testing.T) {
 	const clients, minShare, maxRefusalMillis = 256, 0.8, 1000
 	w := startCold(t, buildWorkingTree(t))
-	capacity := closedLoop(w.ctx, clients, 2*w.turn, w.write).allServed(t)
-	var sinceSent recorder // These latencies leave out the generator's own delay.
-	begun := time.Now()
-	sinceDue := openLoop(w.ctx, 2*capacity.perSecond(), 5*w.turn, func() error {
-		sent, err := time.Now(), w.write()
-		sinceSent.record(sent, err)
-		return err
+	capacity := w.logCores(t, func() result { return closedLoop(w.ctx, clients, 2*w.turn, w.write).allServed(t) })
+	var sinceDue result
+	overload := w.logCores(t, func() result {
+		var sinceSent recorder // These latencies leave out the generator's own delay.
+		begun := time.Now()
+		sinceDue = openLoop(w.ctx, 2*capacity.perSecond(), 5*w.turn, func() error {
+			sent, err := time.Now(), w.write()
+			sinceSent.record(sent, err)
+			return err
+		})
+		return sinceSent.resultSince(begun)
 	})
-	overload := sinceSent.resultSince(begun)
 	share, refused := overload.perSecond()/capacity.perSecond(), overload.Refused
 	t.Logf("capacity %v", capacity)
 	t.Logf("served   %v, %.2f of the capacity", overload, share)
@@ -129,4 +134,25 @@ func TestTwiceTheCapacity(t *testing.T) {
 		t.Errorf("%d writes were refused, want some, with a p99 below %d ms", refused.Count, maxRefusalMillis)
 	}
 	stacktest.CheckPeakMemory(t, "region-us", w.pid(t, "region-us"))
+}
+
+// logCores runs a load, and logs how many cores us, the load generator and the other processes keep busy meanwhile.
+func (w *world) logCores(t *testing.T, load func() result) (found result) {
+	t.Helper()
+	pids, err := w.Pids()
+	must(t, err)
+	pids["generator"] = os.Getpid()
+	times, err := meter.CPUByProcess(w.ctx, pids, func() error {
+		found = load()
+		return nil
+	})
+	must(t, err)
+	var total time.Duration
+	for _, cpu := range times {
+		total += cpu
+	}
+	cores := func(cpu time.Duration) float64 { return cpu.Seconds() / found.Elapsed.Seconds() }
+	t.Logf("busy cores: %.2f, of which us has %.2f, its Postgres %.2f and the generator %.2f",
+		cores(total), cores(times["region-us"]), cores(times["postgres-us"]), cores(times["generator"]))
+	return found
 }
