@@ -80,7 +80,7 @@ func try(t *testing.T, p person, program, commit string) {
 // use starts a world, counts in it, breaks it, and deletes it.
 func use(t *testing.T, pangea func(args ...string) string) {
 	t.Helper()
-	defer pangea("clean") // what has failed half-way, too
+	defer pangea("clean")           // what has failed half-way, too
 	pangea("up", "--ports", "+700") // Other tests choose their ports between 10,000 and 20,000.
 	routers := []string{"127.0.0.1:8781", "127.0.0.1:8782", "127.0.0.1:8783"}
 	for _, router := range routers {
