@@ -47,7 +47,7 @@ func startCold(t *testing.T, program string, statements ...string) coldWorld {
 	for name := range w.regions {
 		w.database(t, name, "vacuum analyze") // Otherwise autovacuum would run during a measurement.
 	}
-	w.env = append(w.env, "PANGEA_CACHE_SIZE=16MiB")
+	w.env = append(w.env, "PANGEA_CACHE_SIZE=16MiB", "GOGC=100") // As in a deployment; `pangea up` would set 300.
 	w.database(t, "us", "checkpoint")
 	w.regions["us"].Close()
 	must(t, errors.Join(w.Kill("region-us"), w.Kill("postgres-us")))
