@@ -77,7 +77,7 @@ func TestReserveResponse_SlowReadersAreCutOff(t *testing.T) {
 			t.Fatal("the slow client got the whole response")
 		}
 	}
-	send(t, address, 0, 0).wants(200)
+	awaitMemory(t, address, 0)
 }
 
 // sender sends a body of length bytes, a part at a time.
@@ -141,10 +141,17 @@ func TestReadBody_RoomIsShared(t *testing.T) {
 		}
 	}()
 	defer close(reads)
-	for limit := time.Now().Add(10 * time.Second); send(t, address, large, large).status() != 200; { // it is given back after the response
+	awaitMemory(t, address, large)
+}
+
+// awaitMemory repeats a request until it succeeds, because the server releases memory only after it has sent a response.
+func awaitMemory(t *testing.T, address string, length int) {
+	t.Helper()
+	for limit := time.Now().Add(10 * time.Second); send(t, address, length, length).status() != http.StatusOK; {
 		if time.Now().After(limit) {
-			t.Fatal("there is no room after the response")
+			t.Fatal("the memory of an earlier request was not released")
 		}
+		time.Sleep(10 * time.Millisecond)
 	}
 }
 
@@ -196,5 +203,5 @@ func TestReadBody_SlowClientsGetHalfOfTheRoom(t *testing.T) {
 	}
 	slow.send(strings.Repeat("a", large-180<<10))
 	slow.wants(503)
-	send(t, address, large, large).wants(200)
+	awaitMemory(t, address, large)
 }
