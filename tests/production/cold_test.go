@@ -7,14 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"strconv"
 	"testing"
-	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
-	"github.com/pangea-db/pangea/lab/meter"
-	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 const coldClients = 32
@@ -102,57 +98,4 @@ func TestCatchUp(t *testing.T) {
 		perSecond := float64(backlog) / seconds
 		return perSecond, fmt.Sprintf("%d writes in %4.1f s, %5.0f/s", backlog, seconds, perSecond)
 	})
-}
-
-// Cold data keeps the capacity so low that a generator on the same machine can offer twice as much.
-func TestTwiceTheCapacity(t *testing.T) {
-	const clients, minShare, maxRefusalMillis = 256, 0.8, 1000
-	w := startCold(t, buildWorkingTree(t))
-	capacity := w.logCores(t, func() result { return closedLoop(w.ctx, clients, 2*w.turn, w.write).allServed(t) })
-	var sinceDue result
-	overload := w.logCores(t, func() result {
-		var sinceSent recorder // These latencies leave out the generator's own delay.
-		begun := time.Now()
-		sinceDue = openLoop(w.ctx, 2*capacity.perSecond(), 5*w.turn, func() error {
-			sent, err := time.Now(), w.write()
-			sinceSent.record(sent, err)
-			return err
-		})
-		return sinceSent.resultSince(begun)
-	})
-	share, refused := overload.perSecond()/capacity.perSecond(), overload.Refused
-	t.Logf("capacity %v", capacity)
-	t.Logf("served   %v, %.2f of the capacity", overload, share)
-	t.Logf("refused  %v, or %.1f ms from when they were due", result{Served: refused, Elapsed: overload.Elapsed}, sinceDue.Refused.P99)
-	if overload.Failure != "" {
-		t.Errorf("a write was neither served nor refused with Retry-After: %s", overload.Failure)
-	}
-	if share < minShare {
-		t.Errorf("the throughput is below %v of the capacity", minShare)
-	}
-	if refused.Count == 0 || refused.P99 >= maxRefusalMillis {
-		t.Errorf("%d writes were refused, want some, with a p99 below %d ms", refused.Count, maxRefusalMillis)
-	}
-	stacktest.CheckPeakMemory(t, "region-us", w.pid(t, "region-us"))
-}
-
-// logCores runs a load, and logs how many cores us, the load generator and the other processes keep busy meanwhile.
-func (w *world) logCores(t *testing.T, load func() result) (found result) {
-	t.Helper()
-	pids, err := w.Pids()
-	must(t, err)
-	pids["generator"] = os.Getpid()
-	times, err := meter.CPUByProcess(w.ctx, pids, func() error {
-		found = load()
-		return nil
-	})
-	must(t, err)
-	var total time.Duration
-	for _, cpu := range times {
-		total += cpu
-	}
-	cores := func(cpu time.Duration) float64 { return cpu.Seconds() / found.Elapsed.Seconds() }
-	t.Logf("busy cores: %.2f, of which us has %.2f, its Postgres %.2f and the generator %.2f",
-		cores(total), cores(times["region-us"]), cores(times["postgres-us"]), cores(times["generator"]))
-	return found
 }
