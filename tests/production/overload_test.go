@@ -4,6 +4,7 @@ package production
 
 import (
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,9 +14,10 @@ import (
 )
 
 // Cold data keeps the capacity so low that a generator on the same machine can offer twice as much. The machine's
-// speed drifts, so each round measures the capacity again. Only in the first round does the heap of us have to grow.
+// speed drifts, so each round measures the capacity again. The first round also grows the heap of us, and
+// often misses the target; a lower limit for every round guards it against a collapse.
 func TestTwiceTheCapacity(t *testing.T) {
-	const clients, minShare = 256, 0.8
+	const clients, minMedianShare, minShare = 256, 0.8, 0.5
 	w := startCold(t, buildWorkingTree(t))
 	var shares []float64
 	for range setting(t, "PANGEA_ROUNDS", 3) {
@@ -26,8 +28,11 @@ func TestTwiceTheCapacity(t *testing.T) {
 		w.awaitReplication(t)
 	}
 	share := trend.Summarise(shares)
-	if t.Logf("shares of the capacity %.2f, target %.2f", shares, minShare); share.Median < minShare {
+	if t.Logf("shares of the capacity %.2f, target %.2f", shares, minMedianShare); share.Median < minMedianShare {
 		t.Error("the median throughput is below its target")
+	}
+	if slices.Min(shares) < minShare {
+		t.Errorf("a round served less than %v of the capacity", minShare)
 	}
 	stacktest.CheckPeakMemory(t, "region-us", w.pid(t, "region-us"))
 }
