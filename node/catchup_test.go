@@ -10,13 +10,16 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
 const (
-	// backlogEvents is what us writes while eu is cut off.
-	backlogEvents = 100_000
+	// While eu is cut off, us writes at least minBacklogEvents, and for at least minBacklogTime. Applying takes about as
+	// long as writing, and eu needs a report of us and a second of progress before it can forecast the rest.
+	minBacklogEvents, minBacklogTime = 100_000, 6 * time.Second
 	// mostSlower is how many times as long eu may take to apply what us has written as
 	// fast as it can: about as long is usual, beside eu's own clients.
 	mostSlower = 6
@@ -32,7 +35,7 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 	w.CutLink(t, "us", "eu", links.BothWays, links.Blackhole)
 	begin := time.Now()
 	writeBacklog(t, w, "us")
-	wrote := time.Since(begin)
+	wrote, head := time.Since(begin), w.Status(t, "us").Head.Seq
 
 	quiet := timeWrites(t, w, "eu")
 	regiontest.Consistently(t, 2*time.Second, func() string { return w.Status(t, "eu").NotReadyReason })
@@ -40,7 +43,7 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 
 	busy := timeWrites(t, w, "eu")
 	w.HealAll(t)
-	course := watchLag(t, w, "eu", "us")
+	course := watchCatchUp(t, w, "eu", "us", head)
 	during := busy.p99()
 
 	if during > mostDelayed*max(before, leastWait) {
@@ -50,7 +53,8 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 	if took > mostSlower*wrote {
 		tier.MissedTarget(t, "eu applied in %s what us had written in %s", took, wrote)
 	}
-	checkForecast(t, course)
+	checkLag(t, course, head)
+	checkForecast(t, course, head)
 	t.Logf("caught up in %s, written in %s; local p99 %s, before %s", took, wrote, during, before)
 	w.WaitConverged(t)
 }
@@ -58,7 +62,7 @@ func TestCatchUp_IsFastFairAndForeseen(t *testing.T) {
 func writeBacklog(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
 	const batch = 2_000
-	for n := 0; n < backlogEvents; n += batch {
+	for n, begin := 0, time.Now(); n < minBacklogEvents || time.Since(begin) < minBacklogTime; n += batch {
 		var lines strings.Builder
 		for i := range batch {
 			fmt.Fprintf(&lines, `{"op":"counter.incr","key":"k%d"}`+"\n", (n+i)%20_000)
@@ -100,48 +104,70 @@ func (m *timing) p99() time.Duration {
 	return m.took[len(m.took)*99/100]
 }
 
-// sample is a lag as /status showed it.
+// sample is a region's progress in another region's log, as GET /status showed it.
 type sample struct {
-	at     time.Time
-	writes uint64
-	left   float64 // in seconds
+	at      time.Time
+	applied uint64
+	lag     region.LagStatus
 }
 
-// watchLag samples a region's lag from when a log begins to move until nothing of it is
-// missing.
-func watchLag(t *testing.T, w *regiontest.World, name, log string) []sample {
+// watchCatchUp samples a region's status until it has applied the log of origin up to head. The first sample is the last
+// one without progress. Progress is read from the vector, because the lag is unknown until a report of origin arrives.
+func watchCatchUp(t *testing.T, w *regiontest.World, name, origin string, head uint64) []sample {
 	t.Helper()
+	log, err := crdt.ParseOrigin(origin)
+	if err != nil {
+		t.Fatal(err)
+	}
 	var course []sample
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
-		lag := w.Status(t, name).Lag[log]
-		if lag.Writes == 0 && len(course) == 0 {
-			return name + " has not learned what it lacks"
+		status := w.Status(t, name)
+		vector, err := crdt.ParseVector(status.Vector)
+		if err != nil {
+			t.Fatal(err)
 		}
-		if lag.Writes == backlogEvents {
-			course = course[:0]
+		if len(course) == 1 && vector[log] == course[0].applied {
+			course = nil
 		}
-		course = append(course, sample{time.Now(), lag.Writes, lag.SecondsToCatchUp})
-		if lag.Writes > 0 {
-			return fmt.Sprintf("%d events are missing", lag.Writes)
+		course = append(course, sample{time.Now(), vector[log], status.Lag[origin]})
+		if vector[log] < head {
+			return fmt.Sprintf("%s has applied %d of %d entries of %s", name, vector[log], head, origin)
 		}
 		return ""
 	})
 	return course
 }
 
-// checkForecast compares what was said in the second half with what came.
-func checkForecast(t *testing.T, course []sample) {
+// checkLag fails the test if a sample hides missing entries. It must count them, or show that the lag is unknown.
+func checkLag(t *testing.T, course []sample, head uint64) {
 	t.Helper()
-	half := slices.IndexFunc(course, func(s sample) bool { return s.writes < backlogEvents/2 })
-	end := course[len(course)-1].at
-	for _, s := range course[half:] {
-		left := end.Sub(s.at).Seconds()
-		switch {
-		case s.left < 0 && left < 1: // so fast that there was nothing to estimate it from
-			return
-		case s.left < left/3-2 || s.left > 3*left+2:
-			t.Errorf("with %d events missing %.1f s were said to be left, and it took %.1f", s.writes, s.left, left)
+	for _, s := range course {
+		if !s.lag.OriginUnreachable && s.applied+s.lag.Entries < head {
+			t.Errorf("with %d of %d entries applied, the lag was shown as %+v", s.applied, head, s.lag)
 			return
 		}
+	}
+}
+
+// checkForecast fails the test unless a forecast in the second half was right within a factor of three. It does not
+// require that of each forecast, because other tests change the rate. It ignores the start, before the rate is known, and
+// the end, which is too near to be timed by polling.
+func checkForecast(t *testing.T, course []sample, head uint64) {
+	t.Helper()
+	const rateKnownAfter, minTimeLeft, minForecasts = 2 * time.Second, time.Second, 4
+	begin, end := course[0].at, course[len(course)-1].at
+	var wrong []string
+	for _, s := range course {
+		if s.applied < head/2 || s.at.Sub(begin) < rateKnownAfter || end.Sub(s.at) < minTimeLeft {
+			continue
+		}
+		forecast, left := s.lag.SecondsToCatchUp, end.Sub(s.at).Seconds()
+		if forecast >= left/3 && forecast <= 3*left {
+			return
+		}
+		wrong = append(wrong, fmt.Sprintf("%.1f s instead of %.1f s", forecast, left))
+	}
+	if len(wrong) >= minForecasts {
+		t.Errorf("every forecast was wrong: %s", strings.Join(wrong, ", "))
 	}
 }
