@@ -138,11 +138,11 @@ func watchCatchUp(t *testing.T, w *regiontest.World, name, origin string, head u
 	return course
 }
 
-// checkLag fails the test if a sample hides missing entries. It must count them, or show that the lag is unknown.
+// checkLag fails the test unless each sample counts the missing entries exactly, or shows that the lag is unknown.
 func checkLag(t *testing.T, course []sample, head uint64) {
 	t.Helper()
 	for _, s := range course {
-		if !s.lag.OriginUnreachable && s.applied+s.lag.Entries < head {
+		if !s.lag.OriginUnreachable && s.applied+s.lag.Entries != head {
 			t.Errorf("with %d of %d entries applied, the lag was shown as %+v", s.applied, head, s.lag)
 			return
 		}
@@ -154,7 +154,7 @@ func checkLag(t *testing.T, course []sample, head uint64) {
 // the end, which is too near to be timed by polling.
 func checkForecast(t *testing.T, course []sample, head uint64) {
 	t.Helper()
-	const rateKnownAfter, minTimeLeft, minForecasts = 2 * time.Second, time.Second, 4
+	const rateKnownAfter, minTimeLeft, minSamples = 2 * time.Second, time.Second, 4
 	begin, end := course[0].at, course[len(course)-1].at
 	var wrong []string
 	for _, s := range course {
@@ -167,7 +167,9 @@ func checkForecast(t *testing.T, course []sample, head uint64) {
 		}
 		wrong = append(wrong, fmt.Sprintf("%.1f s instead of %.1f s", forecast, left))
 	}
-	if len(wrong) >= minForecasts {
-		t.Errorf("every forecast was wrong: %s", strings.Join(wrong, ", "))
+	if len(wrong) < minSamples {
+		t.Logf("the catch-up took %s, which is too short to check the forecast", end.Sub(begin))
+		return
 	}
+	t.Errorf("every forecast was wrong: %s", strings.Join(wrong, ", "))
 }
