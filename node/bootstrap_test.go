@@ -326,6 +326,10 @@ const joinedFirst = 5000
 // seedHalf starts a region that joins a snapshot, whose first rows are profiles, and returns
 // in the middle of that. It goes on when release is called.
 func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
+	var releaseDonors []func() // No snapshot can be read until the new region's table exists and is locked.
+	for _, donor := range w.Topology.Peers(name) {
+		releaseDonors = append(releaseDonors, w.BlockTable(t, donor, "profile"))
+	}
 	w.StartWithoutWaiting(t, name)
 	regiontest.Eventually(t, regiontest.Timeout, func() string {
 		if w.QueryInt(t, name, "select count(*) from pg_class where relname = 'profile'") == 0 {
@@ -334,6 +338,9 @@ func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 		return ""
 	})
 	release = w.LockTable(t, name, "profile")
+	for _, releaseDonor := range releaseDonors {
+		releaseDonor()
+	}
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return bootstrapping(t, w, name) })
 	return release
 }
