@@ -162,14 +162,21 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 		stop := s.leaveBehind(t)
 		since, before := s.w.Status(t, "us").StartedAt, metric(t, s.w, "us", rebuilds)
 		through(t)
+		if s.w.Status(t, "us").StartedAt != since {
+			before = 0 // it counts from its start
+		}
+		// JetStream does not respond to a publish that it cannot store, so the rebuild may follow a timeout of 10 s.
+		regiontest.Eventually(t, regiontest.Timeout, func() string {
+			if h.cause != "" && metric(t, s.w, "us", rebuilds) == before {
+				return "us has not rebuilt its stream with the cause " + h.cause
+			}
+			return ""
+		})
 		stop()
 		s.w.WaitConverged(t)
 		s.ledger.check(t, s.w)
 		if h.cause == "" {
 			return
-		}
-		if s.w.Status(t, "us").StartedAt != since {
-			before = 0 // it counts from its start
 		}
 		if n := metric(t, s.w, "us", rebuilds) - before; n != 1 {
 			t.Errorf("%v streams were rebuilt because they were %s, want 1", n, h.cause)
