@@ -117,9 +117,10 @@ func (w *Writer) serve(ctx context.Context, r *request) ([]region.Result, []erro
 	return r.abandon(ctx.Err())
 }
 
-// waitWhileBatchesProgress waits until r is done, or no slice of any batch was committed for batchStallTimeout.
+// waitWhileBatchesProgress waits until r is done, or batchStallTimeout has passed both since r began and since a slice
+// of any batch was committed.
 func (w *Writer) waitWhileBatchesProgress(r *request) {
-	for w.queues.sinceLastCommit(r.kind) < batchStallTimeout {
+	for min(r.sinceBegun(), w.queues.sinceLastCommit(r.kind)) < batchStallTimeout {
 		select {
 		case <-r.done:
 			return

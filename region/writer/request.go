@@ -29,23 +29,35 @@ type request struct {
 	commitsAtAdmission uint64 // the value of queues.commits at admittedAt
 
 	mu                 sync.Mutex
-	numWritesStarted   int  // the number of writes that were added to a group commit or refused
-	callerGaveUp       bool // whether the caller has stopped waiting, so that its remaining writes are skipped
+	begunAt            time.Time // when the first write was started, or the request was created if it continues a batch
+	numWritesStarted   int       // the number of writes that were added to a group commit or refused
+	callerGaveUp       bool      // whether the caller has stopped waiting, so that its remaining writes are skipped
 	numWritesCompleted int
 }
 
 func newRequest(ctx context.Context, kind schedule.Kind, ws []region.Write, continues bool) *request {
-	return &request{
+	r := &request{
 		kind: kind, writes: ws, rows: rowsOfAll(ws), continues: continues, trace: trace.FromContext(ctx),
 		results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{}),
 	}
+	if continues {
+		r.begunAt = time.Now()
+	}
+	return r
 }
 
 // hasBegun reports whether a write of the request, or of the batch that it continues, may have been committed.
 func (r *request) hasBegun() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.numWritesStarted > 0 || r.continues
+	return !r.begunAt.IsZero()
+}
+
+// sinceBegun returns the time since the request began. It must have begun.
+func (r *request) sinceBegun() time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Since(r.begunAt)
 }
 
 // refuseUnlessBegun fails all writes with region.ErrOverloaded, if none has begun.
@@ -72,7 +84,9 @@ func (r *request) takeNextWrite(fits func(*region.Write) bool) (i int, ok, more 
 	if !fits(&r.writes[r.numWritesStarted]) {
 		return 0, false, true
 	}
-	r.numWritesStarted++
+	if r.numWritesStarted++; r.begunAt.IsZero() {
+		r.begunAt = time.Now()
+	}
 	return r.numWritesStarted - 1, true, true
 }
 

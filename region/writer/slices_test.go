@@ -79,8 +79,8 @@ func TestDoAll_ALargeBatchYieldsAndKeepsItsOrder(t *testing.T) {
 	var single region.Result
 	var other sync.WaitGroup
 	other.Go(func() {
-		r.waitForEntryAfter(ctx, 2) // The first slice is visible before the writer has noted its commit.
-		expire()                    // The batch has begun, and goes on.
+		r.waitForEntryAfter(ctx, 1)
+		expire() // The batch has begun, and goes on.
 		single, _ = r.writer.Do(t.Context(), incr("b"))
 	})
 	results, errs := r.writer.DoAll(cancelAsDeadline{ctx}, increments(2000))
