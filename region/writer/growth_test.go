@@ -8,25 +8,36 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A backlog of 10,000 writes grows by 1,000 with each of three ticks.
-func TestMergeBacklog_GrowthSurvivesTicksWithoutProgress(t *testing.T) {
+// A backlog of 10,000 writes grows by 1,000 with each tick but the first.
+func TestMergeBacklog_GrowsOnlyIfThisRegionIsTooSlow(t *testing.T) {
+	type tick struct {
+		sinceApplied time.Duration // before the previous tick; negative if an entry was applied since then
+		busy         time.Duration
+	}
+	const s = time.Second
+	busy, idle := tick{-1, s / 2}, tick{-1, s / 10}
 	log := crdt.Origin{Region: "eu", Epoch: 1}
 	for name, c := range map[string]struct {
-		sinceApplied []time.Duration // before the previous tick; negative if an entry was applied since then
-		age          time.Duration
-		want         int
+		ticks []tick
+		age   time.Duration
+		want  int
 	}{
-		"steady progress":    {[]time.Duration{-1, -1, -1, -1}, time.Minute, 2000},
-		"a saturated region": {[]time.Duration{-1, time.Second, 3 * time.Second, -1}, time.Minute, 2000},
-		"a long outage":      {[]time.Duration{-1, time.Second, logOutageAfter, -1}, time.Minute, 0},
-		"a short outage":     {[]time.Duration{time.Second, 2 * time.Second, 3 * time.Second, -1}, time.Minute, 0},
-		"a short lag":        {[]time.Duration{-1, -1, -1, -1}, toleratedMergeLag, 0},
+		"steady progress":        {[]tick{busy, busy, busy, busy}, time.Minute, 2000},
+		"a saturated region":     {[]tick{busy, {s, 0}, {3 * s, 0}, busy}, time.Minute, 2000},
+		"a long outage":          {[]tick{busy, {s, 0}, {logOutageAfter, 0}, busy}, time.Minute, 0},
+		"a short outage":         {[]tick{{s, 0}, {2 * s, 0}, {3 * s, 0}, busy}, time.Minute, 0},
+		"a short lag":            {[]tick{busy, busy, busy, busy}, toleratedMergeLag, 0},
+		"a slow link":            {[]tick{idle, idle, idle, idle}, time.Minute, 0},
+		"a link that slows down": {[]tick{busy, idle, idle, idle, idle, idle, idle}, time.Minute, 0},
+		"a link that recovers":   {[]tick{idle, idle, idle, busy}, time.Minute, 0},
 	} {
-		m := loadMeter{since: time.Unix(1e9, 0)}
-		growth := 0
-		for tick, since := range c.sinceApplied {
-			lags := map[crdt.Origin]region.Lag{log: {Writes: uint64(10_000 + 1000*tick), Age: c.age}}
-			growth = m.mergeBacklog(lags, map[crdt.Origin]*unappliedQueue{log: {lastAppliedAt: m.since.Add(-since)}}).Growth
+		var m mergeMeter
+		growth, lastTick := 0, time.Unix(1e9, 0)
+		for i, tick := range c.ticks {
+			m.busyTime.Add(int64(tick.busy))
+			lags := map[crdt.Origin]region.Lag{log: {Writes: uint64(10_000 + 1000*i), Age: c.age}}
+			growth = m.backlog(lastTick, lastTick.Add(s), lags, map[crdt.Origin]*unappliedQueue{log: {lastAppliedAt: lastTick.Add(-tick.sinceApplied)}}).Growth
+			lastTick = lastTick.Add(s)
 		}
 		if growth != c.want {
 			t.Errorf("with %s, the growth is %d, want %d", name, growth, c.want)

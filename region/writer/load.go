@@ -4,25 +4,15 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
-)
-
-const (
-	// toleratedMergeLag is the age of a log's backlog from which its growth counts. It exceeds the lag at which a peer
-	// slows its own batches.
-	toleratedMergeLag = 3 * time.Second
-	// logOutageAfter is the time without an applied entry after which a log's trend is forgotten. It spans several ticks,
-	// because a saturated region may apply a log only every few seconds.
-	logOutageAfter = 5 * time.Second
 )
 
 // loadMeter measures how the writer spends its time between two ticks.
 type loadMeter struct {
 	since  time.Time
 	kinds  [schedule.NumKinds]kindLoad
-	trends map[crdt.Origin]schedule.Trend
+	merges mergeMeter
 	status atomic.Pointer[[]region.WorkStatus]
 }
 
@@ -59,7 +49,7 @@ func (w *Writer) recordQueueTime(kind schedule.Kind, waited time.Duration) {
 func (w *Writer) measureLoad(now time.Time) {
 	var status []region.WorkStatus
 	for kind := range schedule.NumKinds {
-		backlog, load := w.backlog(kind), w.load.kinds[kind]
+		backlog, load := w.backlog(kind, now), w.load.kinds[kind]
 		w.scheduler.Backlogs[kind] = backlog
 		w.metrics.work[kind].backlog.Set(float64(backlog.Size))
 		status = append(status, region.WorkStatus{
@@ -71,32 +61,12 @@ func (w *Writer) measureLoad(now time.Time) {
 	w.load.status.Store(&status)
 }
 
-func (w *Writer) backlog(kind schedule.Kind) schedule.Backlog {
+func (w *Writer) backlog(kind schedule.Kind, now time.Time) schedule.Backlog {
 	switch kind {
 	case schedule.Requests, schedule.Batches:
 		return schedule.Backlog{Size: w.queues.waitingWrites(kind)}
 	case schedule.Merges:
-		return w.load.mergeBacklog(w.tracker.View().Lag(), w.unappliedQueues)
+		return w.load.merges.backlog(w.load.since, now, w.tracker.View().Lag(), w.unappliedQueues)
 	}
 	return w.cfg.BackgroundBacklog(kind)
-}
-
-// mergeBacklog returns the writes of peers that are not applied here. Growth counts only for logs that are being applied.
-func (m *loadMeter) mergeBacklog(lags map[crdt.Origin]region.Lag, queues map[crdt.Origin]*unappliedQueue) (sum schedule.Backlog) {
-	trends := map[crdt.Origin]schedule.Trend{}
-	for log, lag := range lags {
-		backlog := schedule.Backlog{Size: int(lag.Writes)}
-		trend, hasTrend := m.trends[log]
-		mustProgressSince := m.since // A trend that began during an outage would count the whole backlog as growth.
-		if hasTrend {
-			mustProgressSince = m.since.Add(-logOutageAfter)
-		}
-		if q := queues[log]; lag.Age > toleratedMergeLag && q != nil && q.lastAppliedAt.After(mustProgressSince) {
-			backlog = trend.Observe(backlog.Size)
-			trends[log] = trend
-		}
-		sum = sum.Plus(backlog)
-	}
-	m.trends = trends
-	return sum
 }

@@ -61,6 +61,9 @@ func (w *Writer) nextTransaction(now time.Time) (kind schedule.Kind, at time.Tim
 // runTransaction commits the waiting requests, or one slice of another kind of work. A returned error makes the writer
 // reconnect to the database.
 func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now time.Time) (err error) {
+	if w.hasEntriesToMerge() && !w.canPiggybackMerge() {
+		defer w.load.merges.addBusyTime(now)
+	}
 	if kind != schedule.Requests {
 		w.queues.reorder(kind)
 	}
