@@ -9,15 +9,14 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/lab/meter"
-	"github.com/pangea-db/pangea/lab/trend"
 	"github.com/pangea-db/pangea/tests/kit/stacktest"
 )
 
 // Cold data keeps the capacity so low that a generator on the same machine can offer twice as much. The machine's
-// speed drifts, so each round measures the capacity again. The first round also grows the heap of us, and
-// often misses the target; a lower limit for every round guards it against a collapse.
+// speed drifts, so each round measures the capacity again. The first round also grows the heap of us, and is the
+// slowest.
 func TestTwiceTheCapacity(t *testing.T) {
-	const clients, minMedianShare, minShare = 256, 0.8, 0.5
+	const clients, minShare = 256, 0.8
 	w := startCold(t, buildWorkingTree(t))
 	var shares []float64
 	for range setting(t, "PANGEA_ROUNDS", 3) {
@@ -27,12 +26,8 @@ func TestTwiceTheCapacity(t *testing.T) {
 		w.regions["us"].Close() // Each overload has to open its connections.
 		w.awaitReplication(t)
 	}
-	share := trend.Summarise(shares)
-	if t.Logf("shares of the capacity %.2f, target %.2f", shares, minMedianShare); share.Median < minMedianShare {
-		t.Error("the median throughput is below its target")
-	}
-	if slices.Min(shares) < minShare {
-		t.Errorf("a round served less than %v of the capacity", minShare)
+	if t.Logf("shares of the capacity %.2f, target %.2f", shares, minShare); slices.Min(shares) < minShare {
+		t.Error("the throughput of a round is below its target")
 	}
 	stacktest.CheckPeakMemory(t, "region-us", w.pid(t, "region-us"))
 }
