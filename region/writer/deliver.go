@@ -13,6 +13,7 @@ import (
 type delivery struct {
 	entries    []*region.Entry
 	rows       int
+	isFull     bool // whether it is as large as a part, which shows that entries arrive faster than they are merged
 	receivedAt time.Time
 	done       chan error // buffered, because the caller may have stopped waiting
 	onEnd      func()     // notifies the tracker that the delivery has ended
@@ -93,6 +94,7 @@ func (w *Writer) deliver(ctx context.Context, entries []*region.Entry) error {
 // queueDelivery hands entries to the writer's goroutine, unless ctx ends first. The returned channel receives the result.
 func (w *Writer) queueDelivery(ctx context.Context, entries []*region.Entry) <-chan error {
 	d := &delivery{entries: entries, rows: rowsOfEntries(entries...), receivedAt: time.Now(), done: make(chan error, 1), onEnd: w.tracker.BeginDelivery()}
+	d.isFull = d.rows >= w.minRowsPerPart()
 	if _, spilled := w.spilledLogs.Load(entries[0].Origin); !spilled {
 		w.prefetchEntries(ctx, entries)
 	}

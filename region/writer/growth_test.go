@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -16,7 +15,6 @@ func TestMergeBacklog_GrowsOnlyIfThisRegionIsTooSlow(t *testing.T) {
 	}
 	const s = time.Second
 	busy, idle := tick{-1, s / 2}, tick{-1, s / 10}
-	log := crdt.Origin{Region: "eu", Epoch: 1}
 	for name, c := range map[string]struct {
 		ticks []tick
 		age   time.Duration
@@ -31,12 +29,12 @@ func TestMergeBacklog_GrowsOnlyIfThisRegionIsTooSlow(t *testing.T) {
 		"a link that slows down": {[]tick{busy, idle, idle, idle, idle, idle, idle}, time.Minute, 0},
 		"a link that recovers":   {[]tick{idle, idle, idle, busy}, time.Minute, 0},
 	} {
-		var m mergeMeter
+		var m logMeter
 		growth, lastTick := 0, time.Unix(1e9, 0)
 		for i, tick := range c.ticks {
-			m.busyTime.Add(int64(tick.busy))
-			lags := map[crdt.Origin]region.Lag{log: {Writes: uint64(10_000 + 1000*i), Age: c.age}}
-			growth = m.backlog(lastTick, lastTick.Add(s), lags, map[crdt.Origin]*unappliedQueue{log: {lastAppliedAt: lastTick.Add(-tick.sinceApplied)}}).Growth
+			m.busyTime = tick.busy
+			lag := region.Lag{Writes: uint64(10_000 + 1000*i), Age: c.age}
+			growth = m.growth(lastTick, lastTick.Add(s), lag, lastTick.Add(-tick.sinceApplied))
 			lastTick = lastTick.Add(s)
 		}
 		if growth != c.want {

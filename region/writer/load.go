@@ -12,7 +12,6 @@ import (
 type loadMeter struct {
 	since  time.Time
 	kinds  [schedule.NumKinds]kindLoad
-	merges mergeMeter
 	status atomic.Pointer[[]region.WorkStatus]
 }
 
@@ -66,7 +65,7 @@ func (w *Writer) backlog(kind schedule.Kind, now time.Time) schedule.Backlog {
 	case schedule.Requests, schedule.Batches:
 		return schedule.Backlog{Size: w.queues.waitingWrites(kind)}
 	case schedule.Merges:
-		return w.load.merges.backlog(w.load.since, now, w.tracker.View().Lag(), w.unappliedQueues)
+		return mergeBacklog(w.load.since, now, w.tracker.View().Lag(), w.unappliedQueues)
 	}
 	return w.cfg.BackgroundBacklog(kind)
 }

@@ -38,10 +38,6 @@ func textsOfWrites(writes []region.Write) (keys []string) {
 // prefetchEntries reads what entries will need. A few rows go ahead of bulk work, because a client may wait for them.
 // Beside many requests, all rows queue with those, which would otherwise get most of the connections.
 func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
-	isLarge := rowsOfEntries(entries...) > maxRowsOfSmallBatch
-	if isLarge {
-		defer w.load.merges.addBusyTime(time.Now())
-	}
 	var texts []string
 	for _, e := range entries {
 		for i := range e.Events {
@@ -51,7 +47,7 @@ func (w *Writer) prefetchEntries(ctx context.Context, entries []*region.Entry) {
 		}
 	}
 	w.preloadTexts(ctx, texts)
-	isBulk := isLarge && w.queues.admittedRequests() <= maxRowsOfSmallBatch
+	isBulk := rowsOfEntries(entries...) > maxRowsOfSmallBatch && w.queues.admittedRequests() <= maxRowsOfSmallBatch
 	w.store.Prefetch(ctx, isBulk, func() []state.Access { return state.AccessesOfEntries(entries) })
 }
 

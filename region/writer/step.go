@@ -28,6 +28,7 @@ func (w *Writer) step(ctx context.Context) error {
 	default:
 	}
 	now := time.Now()
+	w.measureMergeWaits(now)
 	kind, at, isWaiting := w.nextTransaction(now)
 	switch {
 	case !now.Before(w.nextPinAttemptAt):
@@ -61,9 +62,6 @@ func (w *Writer) nextTransaction(now time.Time) (kind schedule.Kind, at time.Tim
 // runTransaction commits the waiting requests, or one slice of another kind of work. A returned error makes the writer
 // reconnect to the database.
 func (w *Writer) runTransaction(ctx context.Context, kind schedule.Kind, now time.Time) (err error) {
-	if w.hasEntriesToMerge() && !w.canPiggybackMerge() {
-		defer w.load.merges.addBusyTime(now)
-	}
 	if kind != schedule.Requests {
 		w.queues.reorder(kind)
 	}

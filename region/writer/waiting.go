@@ -34,6 +34,7 @@ type unappliedQueue struct {
 	lastAddedAt        time.Time // when the last entry was added
 	blockedSince       time.Time // when entries[0] was first found blocked
 	hasUnreadableEntry bool      // whether applying this log has stopped because a stored entry cannot be read
+	meter              logMeter
 }
 
 func (w *Writer) unappliedQueueOf(o crdt.Origin) *unappliedQueue {

@@ -109,12 +109,17 @@ func (w *Writer) rowsPerMergePart() int {
 	return min(max(rowsPerPart, rowsPerRequest*w.queues.admittedRequests()), maxRowsPerPart)
 }
 
+// minRowsPerPart returns the least size of a part that is not the last one of its delivery.
+func (w *Writer) minRowsPerPart() int {
+	if w.store.IsCold() {
+		return rowsPerPart
+	}
+	return rowsPerWarmPart
+}
+
 // firstPartOf returns how many of the delivered entries are prefetched and stored together.
 func (w *Writer) firstPartOf(entries []*region.Entry) (n int) {
-	limit := w.rowsPerMergePart()
-	if !w.store.IsCold() {
-		limit = max(limit, rowsPerWarmPart)
-	}
+	limit := max(w.rowsPerMergePart(), w.minRowsPerPart())
 	for rows := 0; n < len(entries) && rows < limit; n++ {
 		rows += rowsOfEntries(entries[n])
 	}
