@@ -3,8 +3,8 @@
 package production
 
 import (
+	"database/sql"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,14 +16,15 @@ import (
 
 const (
 	expiryClients, setsPerBatch = 4, 100
-	// expirySamples is high because the rows vary threefold within seconds, as batches pause and resume.
-	expirySamples = 90
+	samplesPerLogLine           = 15
 
 	// maxGrowth bounds the median number of rows in the last third of the run, as a multiple of that in the second third.
 	// Steady growth from zero yields 1.7.
 	maxGrowth = 1.2
 	// maxFinalLag keeps a region from passing because it merges too few of the sets.
 	maxFinalLag = 10 * time.Second
+	// maxSampleDelay keeps a region from passing because its last samples were taken after the load.
+	maxSampleDelay = 10 * time.Second
 )
 
 // withShortRetention lets logs and idempotency keys reach their steady size early in the run.
@@ -33,14 +34,15 @@ func withShortRetention(top *topology.Topology) {
 
 // Clients create sets that expire after a second, as fast as us accepts them.
 func TestExpiringSets(t *testing.T) {
-	duration := time.Duration(setting(t, "PANGEA_EXPIRY_SECONDS", 600)) * time.Second
+	seconds := setting(t, "PANGEA_EXPIRY_SECONDS", 600)
+	duration := time.Duration(seconds) * time.Second
 	w := start(t, buildWorkingTree(t), withShortRetention)
 	var created atomic.Int64
 	loaded := make(chan result, 1)
 	go func() {
 		loaded <- closedLoop(w.ctx, expiryClients, duration, func() error { return w.createExpiringSets(&created) })
 	}()
-	rows := w.sampleRows(t, duration, &created)
+	rows := w.sampleRows(t, seconds, &created)
 	batches, lag := <-loaded, w.awaitReplication(t)
 	t.Logf("%.0f sets/s | batches %v, %d refused | merged %.1f s later", setsPerBatch*batches.perSecond(), batches, batches.Refused.Count, lag.Seconds())
 	if batches.Served.Count == 0 || batches.Failure != "" {
@@ -50,8 +52,12 @@ func TestExpiringSets(t *testing.T) {
 		t.Errorf("a peer was more than %v behind", maxFinalLag)
 	}
 	for _, name := range w.Topology().RegionNames() {
-		const third = expirySamples / 3
-		growth := trend.Summarise(rows[name][2*third:]).Median / trend.Summarise(rows[name][third:2*third]).Median
+		third := seconds / 3
+		last := trend.Summarise(rows[name][2*third:]).Median
+		if last < setsPerBatch || last > float64(created.Load())/2 {
+			t.Errorf("%s had %.0f rows, want at least those of one batch, and far fewer than the %d sets", name, last, created.Load())
+		}
+		growth := last / trend.Summarise(rows[name][third:2*third]).Median
 		if t.Logf("the rows of %s grew %.2f times", name, growth); growth > maxGrowth {
 			t.Errorf("want at most %v times", maxGrowth)
 		}
@@ -71,36 +77,37 @@ func (w *world) createExpiringSets(created *atomic.Int64) error {
 	return nil
 }
 
-// sampleRows counts the rows of each region at even intervals. It also logs the sets that were created in each interval,
-// because a higher rate raises the rows even if garbage collection keeps up.
-func (w *world) sampleRows(t *testing.T, duration time.Duration, created *atomic.Int64) map[string][]float64 {
+// sampleRows returns the rows of each region in each second. Fewer samples would not do, because the rows vary threefold
+// within seconds, as batches pause and resume. It also logs the sets that have been created, because a
+// higher rate raises the rows even if garbage collection keeps up.
+func (w *world) sampleRows(t *testing.T, seconds int, created *atomic.Int64) map[string][]float64 {
+	databases := map[string]*sql.DB{}
+	for name := range w.regions {
+		databases[name] = w.database(t, name)
+	}
 	rows, begun := map[string][]float64{}, time.Now()
-	gen.SendAtRate(w.ctx, begun, expirySamples/duration.Seconds(), expirySamples, func(uint64, time.Time) {
-		line := fmt.Sprintf("%3.0f s | %6d new sets", time.Since(begun).Seconds(), created.Swap(0))
+	gen.SendAtRate(w.ctx, begun, 1, uint64(seconds), func(second uint64, due time.Time) {
+		var line string
 		for _, name := range w.Topology().RegionNames() {
-			total, largest := w.countRows(t, name)
-			rows[name] = append(rows[name], total)
-			line += fmt.Sprintf(" | %s %8.0f, most in %-11s", name, total, largest)
+			count, megabytes := storedRows(t, databases[name])
+			rows[name] = append(rows[name], count)
+			line += fmt.Sprintf(" | %s %7.0f rows, %4.0f MB", name, count, megabytes)
 		}
-		t.Log(line)
+		if time.Since(due) > maxSampleDelay {
+			t.Fatalf("the sample of second %d is over %v late, and says nothing about the load", second, maxSampleDelay)
+		}
+		if second%samplesPerLogLine == 0 {
+			t.Logf("%3d s | %7d sets so far%s", second, created.Load(), line)
+		}
 	})
 	must(t, w.ctx.Err())
 	return rows
 }
 
-// countRows returns the exact number of rows in all tables of a region, and the table that has the most.
-func (w *world) countRows(t *testing.T, region string) (total float64, largest string) {
-	db := w.database(t, region)
-	defer db.Close()
-	var tables string
-	must(t, db.QueryRow(`select string_agg(oid::regclass::text, ' ') from pg_class
-		where oid in (select relid from pg_stat_user_tables) and not relispartition`).Scan(&tables))
-	var rows, most float64
-	for table := range strings.FieldsSeq(tables) {
-		must(t, db.QueryRow("select count(*) from "+table).Scan(&rows))
-		if total += rows; rows > most {
-			most, largest = rows, table
-		}
-	}
-	return total, largest
+// storedRows returns the rows in all tables of a database, and its size. It reads Postgres's statistics, which are about a
+// second old. An exact count would also read the dead rows, which can take 20 s on the slow disk, and delays vacuum meanwhile.
+func storedRows(t *testing.T, db *sql.DB) (rows, megabytes float64) {
+	must(t, db.QueryRow(`select sum(n_tup_ins - n_tup_del), pg_database_size(current_database()) / 1e6
+		from pg_stat_user_tables`).Scan(&rows, &megabytes))
+	return rows, megabytes
 }
