@@ -39,8 +39,11 @@ const stay = 20 * time.Second
 // Features that the release lacks wait for the last region. Then the world changes to TLS.
 func TestUpgrade_FromARelease(t *testing.T) {
 	for _, from := range []release{
-		{commit: "be7cf63"}, {commit: "210faf3", texts: true}, {commit: "528b526a", texts: true, deletions: true},
-		{commit: "ec1c4954", texts: true, deletions: true}, {commit: "057b023e", texts: true, deletions: true},
+		{commit: "be7cf63"},
+		{commit: "210faf3", texts: true},
+		{commit: "528b526a", texts: true, deletions: true},
+		{commit: "ec1c4954", texts: true, deletions: true},
+		{commit: "057b023e", texts: true, deletions: true},
 	} {
 		t.Run(from.commit, func(t *testing.T) { upgrade(t, from) })
 	}
