@@ -47,7 +47,7 @@ func (b *entryBatch) add(r region.EncodedEntry) error {
 	if err != nil {
 		return fmt.Errorf("entry after %d of %s: %w", b.lastEntry.seq, b.origin, err)
 	}
-	e.NoClientWaiting, e.Traced = r.NoClientWaiting, r.Traced
+	e.EntryHints = r.EntryHints
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errWrongLog, e.Origin, b.origin)
 	}

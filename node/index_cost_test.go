@@ -2,8 +2,6 @@ package node_test
 
 import (
 	"fmt"
-	"regexp"
-	"strconv"
 	"testing"
 
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
@@ -31,9 +29,8 @@ func TestIndex_BuildLeavesTheCacheAndOtherIndexesAlone(t *testing.T) {
 	w.Start(t, "us")
 
 	declare(first, "prefs: {class: prefs, by: [name]}", "profile: {class: profile, by: [name]}", "counter: {class: counter}")
-	size := regexp.MustCompile(`(?m)^pangea_cache_bytes\S* (\S+)`).FindStringSubmatch(string(w.OK(t, "us", "GET", "/metrics", "").Body))[1]
-	if cached, err := strconv.ParseFloat(size, 64); err != nil || cached > 50*records {
-		t.Errorf("the builds have left %s bytes in the cache", size)
+	if cached := cachedBytes(t, w, "us"); cached > 50*records {
+		t.Errorf("the builds have left %.0f bytes in the cache", cached)
 	}
 	if lookups := stopAndCountLookups(t, w, "first") - before; lookups > records/10 {
 		t.Errorf("the builds have made %d lookups in another index", lookups)

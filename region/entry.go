@@ -60,10 +60,7 @@ type Entry struct {
 	// Checksum is the log's hash chain at this entry, as recorded in Payload.
 	Checksum Checksum
 
-	// NoClientWaiting is true if no client waits for other regions to store the entry. It is not encoded.
-	NoClientWaiting bool
-	// Traced is true if the entry contains a write of a traced request. It is not encoded.
-	Traced bool
+	EntryHints
 	// PinnedRecords lists the records that this commit changed but that must not leave this region. Events holds only
 	// placeholders for those changes. The list is set only in the writing region.
 	PinnedRecords []Ref
@@ -104,11 +101,18 @@ var (
 	ErrNewerFormat = errors.New("entry has a newer format: upgrade this region")
 )
 
+// EntryHints are facts about an entry that accompany it in the stream, but are not part of its payload. A hint is false
+// if it is unknown, as for an entry that was read from a database or written by an older build.
+type EntryHints struct {
+	NoClientWaiting bool // no client waits for other regions to store the entry
+	Traced          bool // the entry contains a write of a traced request
+	IsBulk          bool // the entry was written by a slice of large batches
+}
+
 // EncodedEntry is an entry in its encoded form, as the log stores it.
 type EncodedEntry struct {
-	Seq             uint64
-	Payload         []byte
-	MayShipLater    bool // true if the shipper may delay the entry by a few milliseconds
-	NoClientWaiting bool // true if it is known that no client waits for other regions to store the entry
-	Traced          bool // true if the entry is known to contain a write of a traced request
+	Seq          uint64
+	Payload      []byte
+	MayShipLater bool // true if the shipper may delay the entry by a few milliseconds
+	EntryHints
 }

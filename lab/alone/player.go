@@ -35,7 +35,7 @@ func (p *fakePeer) replayLog(ctx context.Context, t recordedLog) (delays []time.
 		if err := p.restampAndAppend(e, shift); err != nil {
 			return nil, err
 		}
-		if err := p.streamServer.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting}}); err != nil {
+		if err := p.streamServer.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, EntryHints: e.EntryHints}}); err != nil {
 			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
 		delays = append(delays, time.Since(e.CommittedAt))

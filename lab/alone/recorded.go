@@ -103,7 +103,7 @@ func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 		}
 		e, err := region.Decode(m.Payload)
 		if err == nil {
-			e.NoClientWaiting = m.NoClientWaiting
+			e.EntryHints = m.EntryHints
 		}
 		return e, err
 	}

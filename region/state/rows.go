@@ -113,7 +113,7 @@ type Rows struct {
 	// IndexChange is set if the transaction creates, builds or drops an index. It must then change no rows.
 	IndexChange *index.Change
 
-	// IsBulk is true for a slice of large batches or merges. The records that it creates are not cached.
+	// IsBulk is true if the transaction applies large batches of any region, or a backlog. The records that it creates are not cached.
 	IsBulk bool
 
 	// RewritesPrefs asks the store to write the prefs records in Lifecycles again, unchanged, if that saves space.

@@ -22,13 +22,6 @@ const (
 	refillingMetadataKey = "refill"
 )
 
-// delayedAckAllowedHeader is the message header that marks a log entry whose replication no client is waiting for. The receiving
-// region need not acknowledge such an entry at once. Older builds ignore the header.
-const delayedAckAllowedHeader = "Pangea-Quiet"
-
-// tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
-const tracedHeader = "Pangea-Traced"
-
 // Log gives write access to the JetStream stream that carries this region's log. Only package shipper writes to it.
 type Log struct {
 	origin crdt.Origin
@@ -44,13 +37,7 @@ func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error 
 	}
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
-		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: nats.Header{}}
-		if r.NoClientWaiting {
-			m.Header.Set(delayedAckAllowedHeader, "1")
-		}
-		if r.Traced {
-			m.Header.Set(tracedHeader, "1")
-		}
+		m := &nats.Msg{Subject: l.server.names.logSubject(), Data: r.Payload, Header: encodeHints(r.EntryHints)}
 		ack, err := l.server.js.PublishMsgAsync(m, jetstream.WithExpectLastSequence(r.Seq-1), jetstream.WithRetryAttempts(0),
 			jetstream.WithStallWait(l.server.ackTimeout)) // When too many publishes are pending, the default wait of 200 ms is too short.
 		if err != nil {

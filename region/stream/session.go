@@ -173,8 +173,8 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 	if err != nil {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
-	seq, header := meta.Sequence.Stream, r.Headers()
-	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), NoClientWaiting: header.Get(delayedAckAllowedHeader) != "", Traced: header.Get(tracedHeader) != ""}
+	seq := meta.Sequence.Stream
+	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), EntryHints: decodeHints(r.Headers())}
 	return Message{EncodedEntry: record, StreamLastSeq: seq + meta.NumPending}, true, nil
 }
 

@@ -57,7 +57,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *commitGroup) error {
 	if err == nil && c != nil {
 		noClientWaiting := g.needsNoPeerAck()
 		for _, e := range c.LocalEntries {
-			e.NoClientWaiting = noClientWaiting
+			e.NoClientWaiting, e.IsBulk = noClientWaiting, g.kind == schedule.Batches
 			w.markTraced(g, e)
 		}
 		if err = w.commit(ctx, c, g.piggybackedMerge.toApply...); err == nil {

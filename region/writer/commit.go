@@ -52,7 +52,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		if !e.Traced { // Entries with traced requests are logged by logCommitted instead.
 			trace.LogEntryStage(w.cfg.Logger, false, region.EntryCommitted, e.Origin, e.Seq)
 		}
-		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, NoClientWaiting: e.NoClientWaiting, Traced: e.Traced, MayShipLater: w.mayShipLater(e)})
+		w.sendToShipper(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, EntryHints: e.EntryHints, MayShipLater: w.mayShipLater(e)})
 	}
 	return nil
 }

@@ -145,7 +145,7 @@ func (w *Writer) readRowsAndApplyEntries(ctx context.Context, a mergeBatch) (*st
 	if err != nil {
 		return nil, nil, err
 	}
-	rows.IsBulk = w.lastMergeHitLimit || rowsOfEntries(a.toApply...) > w.scheduler.SmallMergeRows()
+	rows.IsBulk = w.isBulkMerge(a)
 	tx, c := w.applyEntries(rows, a)
 	return tx, c, nil
 }

@@ -25,6 +25,15 @@ type mergeBatch struct {
 
 func (a mergeBatch) empty() bool { return len(a.toStore) == 0 && len(a.toApply) == 0 }
 
+func (a mergeBatch) hasBulkEntry() bool {
+	return slices.ContainsFunc(a.toApply, func(e *region.Entry) bool { return e.IsBulk })
+}
+
+// isBulkMerge reports whether a merge applies a peer's large batches, or a backlog, whose entries may lack hints.
+func (w *Writer) isBulkMerge(a mergeBatch) bool {
+	return a.hasBulkEntry() || w.lastMergeHitLimit || rowsOfEntries(a.toApply...) > w.scheduler.SmallMergeRows()
+}
+
 // rowsOfEntries estimates the cost of applying entries, in rows.
 func rowsOfEntries(entries ...*region.Entry) (n int) {
 	for _, e := range entries {

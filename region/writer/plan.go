@@ -22,7 +22,7 @@ func (w *Writer) planCommit(ctx context.Context, g *commitGroup) (*store.Commit,
 	if err != nil {
 		return nil, err
 	}
-	rows.IsBulk = g.kind == schedule.Batches
+	rows.IsBulk = g.kind == schedule.Batches || g.piggybackedMerge.hasBulkEntry()
 	tx, c := w.applyEntries(rows, g.piggybackedMerge)
 	head := w.session.Head()
 	p := state.NewPlan(tx, region.Entry{
