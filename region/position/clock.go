@@ -7,33 +7,49 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// peerClock estimates a peer's clock as NTP does, from the recent exchange with the shortest round trip (RFC 5905,
-// section 8). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
+// peerClock estimates a peer's clock as NTP does, from the exchange with the smallest possible error (RFC 5905,
+// section 10). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
 type peerClock struct {
-	estimatedTime time.Time // the estimated reading of the peer's clock
-	estimatedAt   time.Time // the local time at which the peer's clock was estimated, or zero if there is no estimate
-	rtt           time.Duration
+	estimatedTime time.Time     // the estimated reading of the peer's clock
+	estimatedAt   time.Time     // the local time at which the peer's clock was estimated, or zero if there is no estimate
+	sampleRTT     time.Duration // the round trip of the exchange from which the estimate is
+
+	rtt           time.Duration // the shortest recent round trip, by which peers are ranked
+	rttMeasuredAt time.Time
 }
 
-// bestClockSampleTTL is how long the clock sample with the shortest round trip is preferred to newer samples with longer
-// round trips.
-const bestClockSampleTTL = time.Minute
+// rttMaxAge is how long the shortest round trip is preferred to newer, longer ones.
+const rttMaxAge = time.Minute
+
+// maxClockDrift is the rate at which two clocks are assumed to drift apart, in seconds per second. It is the largest
+// frequency error that NTP corrects.
+const maxClockDrift = 500e-6
+
+// maxError returns by how much the estimate may be wrong by now.
+func (c *peerClock) maxError() time.Duration {
+	return c.sampleRTT/2 + time.Duration(maxClockDrift*float64(time.Since(c.estimatedAt)))
+}
 
 // updateEstimate updates the clock estimate from the peer's status report r. received is the report's arrival time on this
-// region's clock. Samples with shorter round trips are preferred. But a sample that contradicts the estimate replaces
-// it, because the peer's clock must have jumped.
+// region's clock. A sample replaces the estimate if its possible error, half of its round trip, is no larger. A sample
+// that contradicts the estimate replaces it too, because the peer's clock must have jumped.
 func (c *peerClock) updateEstimate(r region.Report, self string, received time.Time) {
 	echo, ok := r.Echoes[self]
 	if !ok || echo.SentAt.IsZero() {
 		return
 	}
 	rtt := received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
-	theirs := r.SentAt.Round(0).Add(rtt / 2)
-	stepped := c.offsetFrom(theirs, time.Now()).Abs() > (rtt+c.rtt)/2
-	if rtt < 0 || !c.estimatedAt.IsZero() && rtt > c.rtt && time.Since(c.estimatedAt) < bestClockSampleTTL && !stepped {
+	if rtt < 0 {
 		return
 	}
-	c.estimatedTime, c.estimatedAt, c.rtt = theirs, time.Now(), rtt
+	if rtt <= c.rtt || time.Since(c.rttMeasuredAt) >= rttMaxAge {
+		c.rtt, c.rttMeasuredAt = rtt, time.Now()
+	}
+	theirs := r.SentAt.Round(0).Add(rtt / 2)
+	stepped := c.offsetFrom(theirs, time.Now()).Abs() > rtt/2+c.maxError()
+	if c.estimatedAt.IsZero() || rtt/2 <= c.maxError() || stepped {
+		c.estimatedTime, c.estimatedAt, c.sampleRTT = theirs, time.Now(), rtt
+	}
 }
 
 // offsetFrom returns how far the peer's clock was ahead of otherClock at the given instant, or 0 if unknown.
@@ -42,6 +58,11 @@ func (c *peerClock) offsetFrom(otherClock, at time.Time) time.Duration {
 		return 0
 	}
 	return c.estimatedTime.Add(at.Sub(c.estimatedAt)).Sub(otherClock)
+}
+
+// timeSince returns how long ago the peer's clock showed the given time, or 0 if unknown.
+func (c *peerClock) timeSince(reading time.Time) time.Duration {
+	return max(0, c.offsetFrom(reading, time.Now()))
 }
 
 func (v View) clockOffset(p *peer) time.Duration {

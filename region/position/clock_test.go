@@ -36,7 +36,7 @@ func TestOffset_AcrossAnAsymmetricPath(t *testing.T) {
 	}
 }
 
-// A slow exchange says less than a quick one of the last minute.
+// A slow exchange says less than an older quick one, until the clocks may have drifted apart by as much.
 func TestOffset_KeepsTheBestExchange(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
@@ -55,9 +55,28 @@ func TestOffset_KeepsTheBestExchange(t *testing.T) {
 		if got := exchange(2 * time.Second); got != -time.Millisecond {
 			t.Errorf("offset %s after an exchange that took 2 s", got)
 		}
-		time.Sleep(time.Minute)
+		time.Sleep(10 * time.Minute)
+		if got := exchange(2 * time.Second); got != -time.Millisecond {
+			t.Errorf("offset %s after ten minutes of a congested link", got)
+		}
 		if got := exchange(20 * time.Millisecond); got != -10*time.Millisecond {
-			t.Errorf("offset %s, though the best exchange is a minute old", got)
+			t.Errorf("offset %s, though the best exchange is ten minutes old", got)
+		}
+	})
+}
+
+// On a link that is congested in one direction, every exchange is at the limit of its possible error. A small drift must
+// not make it look like a step.
+func TestOffset_DriftIsNoStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const drift = -10 * time.Millisecond
+		tracker := track("us", 0, "eu")
+		tracker.ObserveReport(saying(eu, 0, 0))
+		time.Sleep(10 * time.Minute)
+		r := saying(eu, drift, 0)
+		time.Sleep(5 * time.Second)
+		if tracker.ObserveReport(r); tracker.View().ClockOffset("eu") != 0 {
+			t.Errorf("eu is taken for %s ahead, and is %s", tracker.View().ClockOffset("eu"), drift)
 		}
 	})
 }
