@@ -42,6 +42,10 @@ type Report struct {
 	// Checksums holds the running checksum of each peer's current log, up to the last entry that the sender has stored.
 	// A mismatch shows that the log has forked.
 	Checksums map[crdt.Origin]Checksum `json:"sums,omitempty"`
+	// LogsAwaitingDeps lists the logs that the sender has spent most of the last second not applying, because entries on
+	// which they depend had not arrived. It omits a log that waits for another region's large batches.
+	// Older builds send none.
+	LogsAwaitingDeps []crdt.Origin `json:"awaiting_deps,omitempty"`
 	// WorldDigest is a hash of the membership and shard ownership in the sender's topology.yaml, by which peers detect
 	// differing configurations. The first release sends none.
 	WorldDigest string `json:"world,omitempty"`

@@ -22,6 +22,7 @@ type LocalState struct {
 	Checksums          map[crdt.Origin]region.Checksum // for each log but the region's current one, the running checksum at its last stored entry
 	BlockedLogs        map[crdt.Origin]BlockedEntry
 	MissingDeps        crdt.Vector          // the dependencies of unapplied entries that this region has not received yet
+	LogsAwaitingDeps   []crdt.Origin        // the logs that have spent most of the last second waiting for such dependencies
 	EntryDepsByRegion  map[string]EntryDeps // for each region, one applied entry and its dependencies; used to shorten version vectors
 
 	MayDelayReport         bool                     // whether peers may be notified of this commit later, because none waits for an acknowledgement

@@ -47,12 +47,12 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.regionClockNow) { // A send time in the future means that this region's clock was set back.
 		p.lastReportCreatedAfter = v.monotonicNow.Add(sent.Sub(v.regionClockNow))
 	}
+	p.clock.updateEstimate(r, t.self, t.now())
 	if t.local != nil {
 		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
-		p.lag.recordReport(&r, t.local, v.monotonicNow)
+		p.lag.recordReport(&r, t.local, v.monotonicNow, p.clock.timeSince(r.SentAt))
 		p.headHistory = p.headHistory.samplesAfter(r.Origin, t.local.Applied[r.Origin])
 	}
-	p.clock.updateEstimate(r, t.self, t.now())
 	if v.sameTopology(p) {
 		p.stability.recordReport(r, v.reportWriteStartWatermark(p), reportTimestampWatermark(r, t.self))
 	}

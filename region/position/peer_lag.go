@@ -1,6 +1,7 @@
 package position
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -18,7 +19,7 @@ type peerLag struct {
 	unapplied  logHeadHistory // when this region wrote the entries that the peer has not applied
 	applied    uint64         // the last entry that the peer has reported as applied
 	advancedAt time.Time      // when applied last rose
-	age        time.Duration  // the age of the oldest unapplied entry at advancedAt
+	age        time.Duration  // the age of the oldest unapplied entry when the peer sent that report
 }
 
 func (l *peerLag) recordHead(local *LocalState) {
@@ -27,21 +28,27 @@ func (l *peerLag) recordHead(local *LocalState) {
 	}
 }
 
-func (l *peerLag) recordReport(r *region.Report, local *LocalState, now time.Time) {
+// recordReport takes a report that was in transit for the given time. That time is no lag: on a congested link, reports
+// queue behind the peer's own entries.
+func (l *peerLag) recordReport(r *region.Report, local *LocalState, now time.Time, inTransit time.Duration) {
 	applied := r.Applied[local.Origin]
 	if l.unapplied = l.unapplied.samplesAfter(local.Origin, applied); applied == l.applied {
 		return
 	}
 	l.applied, l.advancedAt, l.age = applied, now, 0
 	if len(l.unapplied.samples) > 0 {
-		l.age = now.Sub(l.unapplied.samples[0].observedAt)
+		l.age = max(0, now.Sub(l.unapplied.samples[0].observedAt)-inTransit)
 	}
 }
 
 // LagOfHealthyPeers returns how far the slowest peer that serves clients is behind this region's log. It ignores a peer
-// that applies nothing, because it is unreachable, full, blocked or installing a snapshot.
+// that applies nothing, because it is unreachable, full, blocked or installing a snapshot. It also ignores a peer that
+// waits for the entries of a third region, because writing less here would not make those arrive sooner.
 func (v View) LagOfHealthyPeers() (lag time.Duration) {
 	for _, p := range v.peers {
+		if slices.Contains(p.lastReport.LogsAwaitingDeps, v.local.Origin) {
+			continue
+		}
 		if p.lastReport.Ready && v.monotonicNow.Sub(p.lag.advancedAt) < peerProgressTimeout {
 			lag = max(lag, p.lag.age)
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 )
 
 // us writes two entries a second, for ten seconds.
@@ -13,11 +14,14 @@ func TestLagOfHealthyPeers(t *testing.T) {
 	for name, c := range map[string]struct {
 		perSecond, appliesUntil, reportsUntil uint64
 		want                                  time.Duration
+		awaitingDeps                          []crdt.Origin
 	}{
-		"keeps up":    {2, 10, 10, 0},
-		"is slow":     {1, 10, 10, 4 * time.Second},
-		"is blocked":  {1, 5, 10, 0},
-		"unreachable": {1, 10, 5, 0},
+		"keeps up":                 {2, 10, 10, 0, nil},
+		"is slow":                  {1, 10, 10, 4 * time.Second, nil},
+		"is blocked":               {1, 5, 10, 0, nil},
+		"unreachable":              {1, 10, 5, 0, nil},
+		"waits for a third region": {1, 10, 10, 0, []crdt.Origin{us}},
+		"delays a third region":    {1, 10, 10, 4 * time.Second, []crdt.Origin{ap}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			tracker := track("us", 0, "eu")
@@ -25,12 +29,37 @@ func TestLagOfHealthyPeers(t *testing.T) {
 				time.Sleep(time.Second)
 				if tracker.RecordCommit(has(us, 2*second, nil)); second <= c.reportsUntil {
 					r := report(eu, 0, crdt.Vector{us: c.perSecond * min(second, c.appliesUntil)})
-					r.Ready = true
+					r.Ready, r.LogsAwaitingDeps = true, c.awaitingDeps
 					tracker.ObserveReport(r)
 				}
 			}
 			if got := tracker.View().LagOfHealthyPeers(); got != c.want {
 				t.Errorf("%s: the lag is %s, want %s", name, got, c.want)
+			}
+		})
+	}
+}
+
+// us writes ten entries a second. Once the clocks are known, one direction of the link delays everything by 5 s.
+func TestLagOfHealthyPeers_OnACongestedLink(t *testing.T) {
+	const delay = 5 * time.Second
+	for name, c := range map[string]struct{ toPeer, fromPeer time.Duration }{"to the peer": {delay, 0}, "from the peer": {0, delay}} {
+		synctest.Test(t, func(t *testing.T) {
+			here := track("us", 0, "eu")
+			here.RecordCommit(has(us, 0, nil))
+			here.ObserveReport(saying(eu, time.Hour, 0))
+			for seq := uint64(1); seq <= 3000; seq++ {
+				here.RecordCommit(has(us, seq, nil))
+				sentAt := time.Now()
+				time.AfterFunc(c.toPeer, func() {
+					r := saying(eu, time.Hour, 0)
+					r.Applied[us], r.Echoes["us"] = seq, region.ReportEcho{SentAt: sentAt, ReceivedAt: r.SentAt}
+					time.AfterFunc(c.fromPeer, func() { here.ObserveReport(r) })
+				})
+				time.Sleep(100 * time.Millisecond)
+			}
+			if got := here.View().LagOfHealthyPeers(); (got - c.toPeer).Abs() > 200*time.Millisecond {
+				t.Errorf("with a delay %s, the lag is %s, want %s", name, got, c.toPeer)
 			}
 		})
 	}

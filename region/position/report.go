@@ -104,7 +104,7 @@ func (t *Tracker) buildReport() region.Report {
 		ApplyStalled: v.MergeIsFailing(), Pins: v.pinsToReport(), AwaitsEntries: t.awaitsEntries(), SettingValues: t.isSettingValues(),
 	}
 	r.Heartbeat, t.reportNow = r.SentAt.Add(-time.Since(t.lastWriterHeartbeat)), false
-	r.Indexes, r.PacksPrefs = t.indexes(), true
+	r.Indexes, r.PacksPrefs, r.LogsAwaitingDeps = t.indexes(), true, l.LogsAwaitingDeps
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
 			r.Echoes[p.name] = t.buildReportEcho(p, r.SentAt)

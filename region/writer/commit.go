@@ -88,7 +88,7 @@ func (w *Writer) publishState(newlyStored ...*region.Entry) {
 	state := w.ownLogRecovery.State
 	w.tracker.RecordCommit(&position.LocalState{
 		Origin: head.Origin, EscrowAccount: w.session.EscrowAccount().Name, Head: head.LogHead, Stored: stored, Applied: w.applied, AppliedEventCounts: ordinals, Checksums: sums,
-		BlockedLogs: waiting, MissingDeps: missingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.Membership(),
+		BlockedLogs: waiting, MissingDeps: missingDeps, LogsAwaitingDeps: w.load.logsAwaitingDeps, EntryDepsByRegion: w.entryDepsByRegion, World: w.session.Membership(),
 		OwnLogState: state, RollbackSuspicion: w.ownLogRecovery.RollbackSuspicion, InitialSyncDone: w.session.SyncedWithPeers() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		DiskFull: !w.disk.fullSince.IsZero(), NewestAppliedFormat: head.MaxAppliedFormat,
 		MayDelayReport: len(newlyStored) > 0 && !slices.ContainsFunc(newlyStored, func(e *region.Entry) bool { return !e.NoClientWaiting }),

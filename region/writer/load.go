@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/schedule"
 )
@@ -13,6 +14,8 @@ type loadMeter struct {
 	since  time.Time
 	kinds  [schedule.NumKinds]kindLoad
 	status atomic.Pointer[[]region.WorkStatus]
+
+	logsAwaitingDeps []crdt.Origin // during the previous tick
 }
 
 type kindLoad struct {
@@ -44,8 +47,9 @@ func (w *Writer) recordQueueTime(kind schedule.Kind, waited time.Duration) {
 	w.metrics.work[kind].queueSeconds.Observe(waited.Seconds())
 }
 
-// measureLoad updates the scheduler's backlogs and the result of Status.
+// measureLoad updates the scheduler's backlogs, the logs that await dependencies, and the result of Status.
 func (w *Writer) measureLoad(now time.Time) {
+	w.load.logsAwaitingDeps = logsAwaitingDeps(now.Sub(w.load.since), w.unappliedQueues)
 	var status []region.WorkStatus
 	for kind := range schedule.NumKinds {
 		backlog, load := w.backlog(kind, now), w.load.kinds[kind]

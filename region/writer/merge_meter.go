@@ -17,42 +17,85 @@ const (
 	logOutageAfter = 5 * time.Second
 	// minBusyShare is the share of a tick for which a log is busy if this region, and not the link, limits its rate.
 	minBusyShare = 0.25
+	// minBlockedShare is the share of a tick for which a log is blocked if another log's link limits its rate.
+	minBlockedShare = 0.5
 )
 
-// logMeter measures whether this region merges a peer's log too slowly. The log is busy while it has stored entries
-// that are ready to be applied, or a full delivery that is being prefetched or waits for the writer. Behind a slow link,
-// it is mostly idle.
+// logMeter measures what limits the rate at which a peer's log is merged.
+//
+// The log is busy while it has stored entries that are ready to be applied, or a full delivery that is being prefetched
+// or waits for the writer. It is blocked while its next entry is stored, but depends on an unapplied entry of another
+// log. Behind a slow link of its own, it is mostly neither.
 type logMeter struct {
-	isBusy     bool          // at the last step of the writer
-	countedTo  time.Time     // the end of the time that has been added to busyTime, or that must not be
-	busyTime   time.Duration // since the last tick
-	lastBusyAt time.Time     // the last tick at which busyTime had reached minBusyShare
-	trend      *schedule.Trend
+	isBusy, isBlocked     bool          // at the last step of the writer
+	lastActiveAt          time.Time     // the last step that began or ended a busy or blocked period
+	busyTime, blockedTime time.Duration // since the last tick
+	rows, bulkRows        int           // how many have been queued since the last tick, and how many of those are from large batches
+	lastBusyAt            time.Time     // the last tick at which busyTime had reached minBusyShare
+	trend                 *schedule.Trend
 }
 
-// measureMergeWaits adds the time since the last step to the meter of each log that was busy.
+// measureMergeWaits adds the time since the last step to the meter of each log.
 func (w *Writer) measureMergeWaits(now time.Time) {
 	for log, q := range w.unappliedQueues {
-		if q.meter.isBusy {
-			q.meter.addBusyTime(q.meter.countedTo, now)
-		}
 		p := w.session.Positions()[log]
-		if q.meter.isBusy = p.Stored > p.Applied && q.blockedSince.IsZero(); p.Stored > p.Applied {
-			q.meter.countedTo = now // The deliveries of a blocked log wait for another log.
-		}
+		q.meter.recordStep(now, p.Stored > p.Applied, !q.blockedSince.IsZero())
 	}
 	for _, d := range w.pendingDeliveries {
-		if m := &w.unappliedQueueOf(d.entries[0].Origin).meter; d.isFull && w.mayStore(d) {
-			m.addBusyTime(d.receivedAt, now)
-			m.isBusy = true
+		if d.isFull && w.mayStore(d) {
+			w.unappliedQueueOf(d.entries[0].Origin).meter.recordFullDelivery(now, d.receivedAt)
 		}
 	}
 }
 
-// addBusyTime counts the part of the given period that is not counted yet.
-func (m *logMeter) addBusyTime(from, to time.Time) {
-	m.busyTime += max(0, min(to.Sub(from), to.Sub(m.countedTo)))
-	m.countedTo = to
+// recordStep counts the time since the last step for the state that the log was in, and notes its new state.
+func (m *logMeter) recordStep(now time.Time, hasUnappliedEntries, isBlocked bool) {
+	if m.isBusy {
+		m.busyTime += now.Sub(m.lastActiveAt)
+	} else if m.isBlocked {
+		m.blockedTime += now.Sub(m.lastActiveAt)
+	}
+	if m.isBusy || m.isBlocked || hasUnappliedEntries {
+		m.lastActiveAt = now
+	}
+	m.isBusy, m.isBlocked = hasUnappliedEntries && !isBlocked, isBlocked
+}
+
+// recordFullDelivery counts the wait of a delivery as busy time, except for the part that recordStep has counted.
+func (m *logMeter) recordFullDelivery(now, receivedAt time.Time) {
+	m.busyTime += max(0, min(now.Sub(receivedAt), now.Sub(m.lastActiveAt)))
+	m.isBusy, m.lastActiveAt = true, now
+}
+
+// recordEntry counts an entry that has been queued.
+func (m *logMeter) recordEntry(e *region.Entry) {
+	rows := rowsOfEntries(e)
+	m.rows += rows
+	if e.IsBulk {
+		m.bulkRows += rows
+	}
+}
+
+// logsAwaitingDeps returns the logs that have spent most of a tick waiting for entries of other logs to arrive. It must
+// precede mergeBacklog.
+func logsAwaitingDeps(tick time.Duration, queues map[crdt.Origin]*unappliedQueue) (logs []crdt.Origin) {
+	for log, q := range queues {
+		var others logMeter
+		for _, other := range queues {
+			if other != q {
+				others.busyTime += other.meter.busyTime
+				others.rows += other.meter.rows
+				others.bulkRows += other.meter.bulkRows
+			}
+		}
+		waited := q.meter.blockedTime - others.busyTime // The entries of a busy log have arrived.
+		// Of two imports that share a slow path, one always waits for the other, but both must pause.
+		waitsForImport := 2*others.bulkRows > others.rows
+		if float64(waited) > minBlockedShare*float64(tick) && !waitsForImport {
+			logs = append(logs, log)
+		}
+	}
+	return logs
 }
 
 // mergeBacklog returns the writes of peers that are not applied here. It must be called once for each tick.
@@ -72,7 +115,7 @@ func (m *logMeter) growth(lastTick, now time.Time, lag region.Lag, lastAppliedAt
 	if float64(m.busyTime) >= minBusyShare*float64(now.Sub(lastTick)) {
 		m.lastBusyAt = now
 	}
-	m.busyTime = 0
+	m.busyTime, m.blockedTime, m.rows, m.bulkRows = 0, 0, 0, 0
 	since := lastTick // A trend that began during an outage would count the whole backlog as growth.
 	if m.trend != nil {
 		since = lastTick.Add(-logOutageAfter)

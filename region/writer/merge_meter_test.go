@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -20,20 +21,40 @@ import (
 // A source works on the rig until ctx ends.
 type source func(ctx context.Context, r *rig) error
 
-// link delivers a peer's log in batches of the given size, with a delay before each. Entry n of the log depends on entry
-// n/100 of eu if dependent is true.
-func link(peer string, entries int, delay time.Duration, dependent bool) source {
+// link delivers the entries that next appends to a peer's log, in batches of the given size, with a delay before each.
+func link(peer string, entries int, delay time.Duration, next func(*remote)) source {
 	return func(ctx context.Context, r *rig) (err error) {
 		for remote := newRemote(peer); err == nil && poll.Sleep(ctx, delay); {
 			for range entries {
-				deps := crdt.Vector{}
-				if dependent {
-					deps[eu] = uint64(1 + len(remote.log)/100)
-				}
-				remote.entry(deps)
+				next(remote)
 			}
 			err = r.writer.Deliver(ctx, remote.log[len(remote.log)-entries:])
 		}
+		return err
+	}
+}
+
+func independent(r *remote) { r.entry(nil) }
+
+func imported(r *remote) { r.entry(nil).IsBulk = true }
+
+// afterEU makes entry n depend on entry n/100 of eu.
+func afterEU(r *remote) { r.entry(crdt.Vector{eu: uint64(1 + len(r.log)/100)}) }
+
+// alternating makes the entries of eu and ap depend on each other by turns.
+func alternating(r *remote) {
+	if n := uint64(len(r.log)); r.origin == eu {
+		r.entry(crdt.Vector{ap: n})
+	} else {
+		r.entry(crdt.Vector{eu: n + 1})
+	}
+}
+
+// linkBehind delivers one entry of a peer, which depends on a distant entry of another log.
+func linkBehind(peer string, other crdt.Origin) source {
+	return func(ctx context.Context, r *rig) error {
+		err := r.writer.Deliver(ctx, []*region.Entry{newRemote(peer).entry(crdt.Vector{other: 1e9})})
+		<-ctx.Done()
 		return err
 	}
 }
@@ -63,44 +84,61 @@ func reportFastLog(peer string) source {
 	}
 }
 
-// The backlog of one peer rises in each case. That counts as growth only if the writer is the cause.
-func TestMergeBacklog_Growth(t *testing.T) {
+// The backlog of one peer rises in each case. That counts as growth only if the writer is the cause. A log awaits
+// dependencies only if the link of another log is the cause.
+func TestMergeBacklog_Causes(t *testing.T) {
 	tier.Full(t)
 	const noDelay = time.Microsecond
-	slowLink := link("eu", 10, 100*time.Millisecond, false)
+	slowLink := link("eu", 10, 100*time.Millisecond, independent)
 	for name, c := range map[string]struct {
 		sources      []source
 		rowsPerSlice int
 		grows        bool
+		awaitingDeps []crdt.Origin
 	}{
-		"small slices":          {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, false)}, 20, true},
-		"long slices of others": {[]source{reportFastLog("eu"), link("eu", 1280, noDelay, false), longGarbageSlices}, 8000, true},
-		"a slow link":           {[]source{reportFastLog("eu"), link("eu", 1280, 2*time.Second, false)}, 8000, false},
-		"beside a busy log":     {[]source{reportFastLog("eu"), slowLink, link("ap", 3000, noDelay, false)}, 20, false},
-		"behind a slow log":     {[]source{reportFastLog("ap"), slowLink, link("ap", 3000, noDelay, true)}, 8000, false},
+		"small slices":          {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, independent)}, 20, true, nil},
+		"long slices of others": {[]source{reportFastLog("eu"), link("eu", 1280, noDelay, independent), longGarbageSlices}, 8000, true, nil},
+		"a slow link":           {[]source{reportFastLog("eu"), link("eu", 1280, 2*time.Second, independent)}, 8000, false, nil},
+		"beside a busy log":     {[]source{reportFastLog("eu"), slowLink, link("ap", 3000, noDelay, independent)}, 20, false, nil},
+		"behind a slow log":     {[]source{reportFastLog("ap"), slowLink, link("ap", 3000, noDelay, afterEU)}, 8000, false, []crdt.Origin{ap}},
+		"behind a slow import":  {[]source{reportFastLog("ap"), link("eu", 10, 100*time.Millisecond, imported), link("ap", 3000, noDelay, afterEU)}, 8000, false, nil},
+		"behind each other":     {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, alternating), link("ap", 3000, noDelay, alternating)}, 1, true, nil},
+		"behind a busy log":     {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, independent), linkBehind("ap", eu)}, 20, true, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, func(config *writer.Config) { config.MaxRowsPerSlice = c.rowsPerSlice })
 			r.tracker.SetMembership(region.World{Regions: []string{"eu", "ap"}})
-			ctx, stop := context.WithCancel(t.Context())
-			var running sync.WaitGroup
-			defer running.Wait()
-			defer stop()
-			for _, run := range c.sources {
-				running.Go(func() {
-					if err := run(ctx, r); ctx.Err() == nil {
-						t.Error(err)
-					}
-				})
+			defer r.runSources(t, c.sources)()
+			if !c.grows {
+				poll.Sleep(t.Context(), 7*time.Second) // Growth would show within 6 s.
 			}
-			poll.Sleep(ctx, 7*time.Second)                        // Growth shows within 6 s.
 			regiontest.Eventually(t, time.Minute, func() string { // One stalled commit counts as busy for some seconds.
-				backlog, err := r.writer.MergeBacklog(ctx)
+				backlog, err := r.writer.MergeBacklog(t.Context())
 				if fatal(t, err); backlog.Size < 1_000_000 || (backlog.Growth > 0) != c.grows {
 					return fmt.Sprintf("the backlog is %+v, want a large one with growth: %v", backlog, c.grows)
+				}
+				if got := r.tracker.Local().LogsAwaitingDeps; !slices.Equal(got, c.awaitingDeps) {
+					return fmt.Sprintf("the logs that await dependencies are %v, want %v", got, c.awaitingDeps)
 				}
 				return ""
 			})
 		})
+	}
+}
+
+// runSources runs the sources until stop is called.
+func (r *rig) runSources(t *testing.T, sources []source) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	for _, run := range sources {
+		running.Go(func() {
+			if err := run(ctx, r); ctx.Err() == nil {
+				t.Error(err)
+			}
+		})
+	}
+	return func() {
+		cancel()
+		running.Wait()
 	}
 }

@@ -32,7 +32,7 @@ type unappliedQueue struct {
 	isPrefetching      atomic.Bool
 	lastAppliedAt      time.Time
 	lastAddedAt        time.Time // when the last entry was added
-	blockedSince       time.Time // when entries[0] was first found blocked
+	blockedSince       time.Time // when entries[0] was first found blocked; zero if it is not blocked
 	hasUnreadableEntry bool      // whether applying this log has stopped because a stored entry cannot be read
 	meter              logMeter
 }
@@ -48,6 +48,7 @@ func (l *unappliedQueue) add(e *region.Entry) {
 	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
 	l.payloadBytes += len(e.Payload)
 	l.rows += rowsOfEntries(e)
+	l.meter.recordEntry(e)
 	l.bytesPerRow = l.payloadBytes / max(1, l.rows)
 }
 
@@ -144,12 +145,15 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 			w.mayHaveEntriesToApply = w.mayHaveEntriesToApply || p.Stored > p.Applied && !log.hasUnreadableEntry // The database may hold unapplied entries that are not queued in memory.
 			continue
 		}
-		if on, blocked := firstMissingDep(w.dependencies(log.entries[0]), w.applied); blocked {
-			if log.blockedSince.IsZero() {
-				log.blockedSince = time.Now()
-			}
-			waiting[origin] = position.BlockedEntry{MissingDep: on, Since: log.blockedSince}
+		on, blocked := firstMissingDep(w.dependencies(log.entries[0]), w.applied)
+		if !blocked {
+			log.blockedSince = time.Time{}
+			continue
 		}
+		if log.blockedSince.IsZero() {
+			log.blockedSince = time.Now()
+		}
+		waiting[origin] = position.BlockedEntry{MissingDep: on, Since: log.blockedSince}
 	}
 	return waiting
 }
