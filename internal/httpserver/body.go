@@ -65,7 +65,7 @@ func markBodyRead(req *fasthttp.RequestCtx) error {
 		if c.sawEOF {
 			return io.ErrUnexpectedEOF
 		}
-		c.lastFullyReadRequestNumber = req.ConnRequestNum()
+		c.lastFullyReadRequestNumber, c.transferTime = req.ConnRequestNum(), 0
 	}
 	return nil
 }

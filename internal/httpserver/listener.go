@@ -133,6 +133,9 @@ func (cs *listener) closeAll() {
 
 // Read implements net.Conn. It is not safe for concurrent use.
 func (c *conn) Read(p []byte) (int, error) {
+	if c.largeBodyBytes > 0 {
+		defer c.addTransferTime(time.Now())
+	}
 	n, err := c.Conn.Read(p)
 	if !c.receivedData && n > 0 && p[0] == tlsHandshakeRecordType { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
 		_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")

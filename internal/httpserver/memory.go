@@ -72,10 +72,13 @@ func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
 	return nil
 }
 
-// memoryLimit returns how full the server's memory budget may be for this request to continue. A request that has held
-// memory for longer than BodyTimeout gets half the limit, so that slow clients cannot starve fast ones.
+// isSlow reports whether the client has taken longer than BodyTimeout to send its body, or to read the response.
+func (c *conn) isSlow() bool { return c.transferTime > c.listener.server.BodyTimeout }
+
+// memoryLimit returns how full the server's memory budget may be for this request to continue. A slow client gets half
+// the limit, so that it cannot starve fast ones.
 func (c *conn) memoryLimit() int64 {
-	if time.Since(c.reservedSince) > c.listener.server.BodyTimeout {
+	if c.isSlow() {
 		return c.listener.server.MemoryBudget / 2
 	}
 	return c.listener.server.MemoryBudget
@@ -83,9 +86,6 @@ func (c *conn) memoryLimit() int64 {
 
 // reserveLargeBodyMemory charges n more bytes to the memory budget for the current request.
 func (c *conn) reserveLargeBodyMemory(n int64) error {
-	if c.largeBodyBytes == 0 {
-		c.reservedSince = time.Now()
-	}
 	if c.listener.largeBodyBytes.Add(n) > c.memoryLimit() {
 		c.listener.largeBodyBytes.Add(-n)
 		return ErrNoMemory
@@ -99,14 +99,17 @@ func (c *conn) reserveLargeBodyMemory(n int64) error {
 type reservedMemory struct {
 	largeBodyBytes int64
 	smallBodyBytes int64
-	reservedSince  time.Time
+	transferTime   time.Duration // how long the client has taken for the body, and then for the response, while large bytes were held
 }
+
+// addTransferTime counts a read or write that began at the given time.
+func (c *conn) addTransferTime(begun time.Time) { c.transferTime += time.Since(begun) }
 
 // releaseMemory returns the memory of a finished request to the budget. It does nothing while the connection is active.
 func (c *conn) releaseMemory(state fasthttp.ConnState) {
 	if c.largeBodyBytes > 0 && state != fasthttp.StateActive {
 		c.listener.largeBodyBytes.Add(-c.largeBodyBytes)
-		c.largeBodyBytes = 0
+		c.largeBodyBytes, c.transferTime = 0, 0
 	}
 	if c.smallBodyBytes > 0 && state != fasthttp.StateActive {
 		c.listener.smallBodyBytes.Add(-c.smallBodyBytes)

@@ -205,3 +205,10 @@ func TestReadBody_SlowClientsGetHalfOfTheRoom(t *testing.T) {
 	slow.wants(503)
 	awaitMemory(t, address, large)
 }
+
+// The server's own delay does not make a client slow. The client would lose the response to a write that was made.
+func TestReadBody_ASlowHandlerStillResponds(t *testing.T) {
+	const large, bodyTimeout = 3 << 20, 300 * time.Millisecond
+	address := serve(t, 4<<20, bodyTimeout, func() { time.Sleep(2 * bodyTimeout) })
+	send(t, address, large, large).wants(200)
+}

@@ -31,18 +31,25 @@ func (c *conn) extendReadDeadline(n int) (int, error) {
 // Write implements net.Conn. It fails if the client reads too slowly, or if a slow client holds memory that other
 // requests need.
 func (c *conn) Write(p []byte) (written int, err error) {
-	limit := c.listener.server.WriteTimeout
-	for part := range slices.Chunk(p, minBytesPerWindow(limit)) {
-		if c.largeBodyBytes > 0 && c.listener.largeBodyBytes.Load() > c.memoryLimit() {
-			return written, ErrNoMemory
-		}
-		if err = c.SetWriteDeadline(time.Now().Add(limit)); err != nil {
-			break
-		}
-		n, failed := c.Conn.Write(part)
-		if written, err = written+n, failed; err != nil {
-			break
+	for part := range slices.Chunk(p, minBytesPerWindow(c.listener.server.WriteTimeout)) {
+		n, err := c.writePart(part)
+		if written += n; err != nil {
+			return written, err
 		}
 	}
-	return written, err
+	return written, nil
+}
+
+func (c *conn) writePart(part []byte) (int, error) {
+	now := time.Now()
+	if c.largeBodyBytes > 0 {
+		if c.isSlow() && c.listener.largeBodyBytes.Load() > c.memoryLimit() {
+			return 0, ErrNoMemory
+		}
+		defer c.addTransferTime(now)
+	}
+	if err := c.SetWriteDeadline(now.Add(c.listener.server.WriteTimeout)); err != nil {
+		return 0, err
+	}
+	return c.Conn.Write(part)
 }
