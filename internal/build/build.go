@@ -11,7 +11,7 @@ import (
 
 // Release is Pangea's version number. The scripts in packaging read it from this line, and TestVersionsAgree there names
 // the manifests that must repeat it.
-const Release = "0.5.0"
+const Release = "0.5.1"
 
 // Commit returns the commit from which the program was built, followed by "+" if the tree had uncommitted changes. For
 // a program installed from a module it returns the module version. It returns "" if the build recorded neither.

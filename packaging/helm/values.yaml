@@ -4,7 +4,7 @@ topology: ""
 image:
   # Required: where you have pushed the image, such as registry.example.com/pangea.
   repository: ""
-  # The default is the chart's version. A digest may follow the tag: 0.5.0@sha256:...
+  # The default is the chart's version. A digest may follow the tag: 0.5.1@sha256:...
   tag: ""
   pullPolicy: ""
   # Such as [{name: registry-login}].

@@ -6,4 +6,4 @@ export type * from "./records.js";
 export type { Session } from "./session.js";
 
 /** The release of Pangea to which this client belongs. */
-export const VERSION: string = "0.5.0";
+export const VERSION: string = "0.5.1";

@@ -30,4 +30,4 @@ from .errors import TakenError as TakenError
 from .errors import UnknownOutcomeError as UnknownOutcomeError
 from .errors import UnreachableError as UnreachableError
 
-__version__ = "0.5.0"
+__version__ = "0.5.1"
