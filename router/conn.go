@@ -36,6 +36,7 @@ type conn struct {
 	pendingEOF       bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
 	formatVersion    format.Version // the data format version that the region advertised on this connection; 0 if unknown
 	idleSince        time.Time
+	onTimeout        func() (renewed bool) // if not nil, it may set a later deadline when a read has timed out
 }
 
 func newConn(dialed net.Conn) *conn {
@@ -48,6 +49,9 @@ func newConn(dialed net.Conn) *conn {
 // router may reach a connection seconds late. That can also postpone an abort by lateReadTimeout.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
+	for n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && c.onTimeout != nil && c.onTimeout() {
+		n, err = c.Conn.Read(p)
+	}
 	if n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && !c.deadlineExtended && !c.socket.NothingToRead() {
 		c.deadlineExtended = true
 		_ = c.SetDeadline(time.Now().Add(lateReadTimeout)) // fails only if c is closed, which the read will report

@@ -10,6 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region/contract"
 )
 
 // forwardResponse sends a region's response to the client. A body that is not fully buffered, or that has trailers, is
@@ -28,6 +29,9 @@ func (f *proxyRequest) forwardResponse(a *response) {
 		return
 	}
 	a.idleTimeout = f.responseIdleTimeout
+	if a.conn != nil && f.route.Kind == contract.Batch {
+		a.conn.onTimeout = a.renewBatchDeadline
+	}
 	whole := a.conn == nil && len(a.resp.Header.PeekTrailerKeys()) == 0
 	if whole || !f.req.Request.Header.IsHTTP11() { // HTTP/1.0 has neither chunks nor trailers
 		n, err := a.copyTo(out.BodyWriter())

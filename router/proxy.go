@@ -28,7 +28,7 @@ type proxyRequest struct {
 	commitsAtMostOnce   bool           // the write commits at most once, even if it is sent to several regions
 	deadline            time.Time      // the time by which the response must begin, unless the body is large
 	sendBy              time.Time      // the time after which the current attempt may no longer be sent
-	responseIdleTimeout time.Duration  // the longest pause allowed while the region sends the body; a large batch pauses for each commit
+	responseIdleTimeout time.Duration  // the longest pause allowed while the region sends the body; see also renewBatchDeadline
 	clientRequestedWait time.Duration  // the duration from the client's Prefer: wait header
 	hasRequestedWait    bool           // the client has sent that header
 	preferredRegion     string         // the region to try next, if it is ready

@@ -9,6 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/region/contract"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -25,6 +26,7 @@ type response struct {
 	bufferedBody []byte        // the filled part of buffer
 	conn         *conn         // the connection to the region; nil once it has been released
 	idleTimeout  time.Duration // how long the region may stall while the body is being forwarded
+	lastPartAt   time.Time     // when the router began to wait for the next part of the body
 	pool         *sync.Pool
 }
 
@@ -79,9 +81,19 @@ func (a *response) readMore() error {
 // while it makes progress.
 func (a *response) readNextPart() error {
 	if a.conn != nil {
-		a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
+		a.lastPartAt = time.Now()
+		a.upstream.extendDeadline(a.conn, a.lastPartAt.Add(a.idleTimeout))
 	}
 	return a.readMore()
+}
+
+// maxBatchPause limits the time between two chunks of a batch's results: the wait for a turn, and then the commits.
+const maxBatchPause = 2 * contract.MaxWaitOfBegunBatch
+
+// renewBatchDeadline gives the next chunk of a batch another idleTimeout, if the region responds to health checks. A busy
+// region slows its batches on purpose.
+func (a *response) renewBatchDeadline() (renewed bool) {
+	return time.Since(a.lastPartAt) < maxBatchPause && a.upstream.isReachable() && a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
 }
 
 // classify returns the outcome of the attempt from the HTTP response. A 503 without a problem+json body counts as a
@@ -141,6 +153,7 @@ func (a *response) release() {
 // releaseConn returns the connection to its pool. The connection is reused only if the body was read completely.
 func (a *response) releaseConn(bodyFullyRead bool) {
 	if a.conn != nil {
+		a.conn.onTimeout = nil
 		a.upstream.releaseConn(a.conn, bodyFullyRead && !a.resp.ConnectionClose())
 		a.conn = nil
 	}

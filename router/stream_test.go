@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pangea-db/pangea/internal/poll"
 )
 
 // A long response is passed on as it comes, with the trailer that the region did not announce.
@@ -44,6 +46,37 @@ func TestStream_LongResponses(t *testing.T) {
 	}
 	if got := s.regionStatus("eu").RequiredVector; got != "us=7" {
 		t.Errorf("%q is demanded of eu, want what the trailer showed", got)
+	}
+}
+
+// A busy region may pause a batch for longer than the router's timeouts. That ends only if it also fails health checks.
+func TestStream_PausedBatch(t *testing.T) {
+	const timeout = 300 * time.Millisecond
+	first := strings.Repeat("line\n", 20_000)
+	for _, isReachable := range []bool{true, false} {
+		s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
+		s.region["us"].set(func(a *actor) {
+			a.handler = func(w http.ResponseWriter, r *http.Request) {
+				fmt.Fprint(w, first)
+				_ = http.NewResponseController(w).Flush()
+				if poll.Sleep(r.Context(), 7*timeout) {
+					fmt.Fprint(w, "last")
+				}
+			}
+		})
+		w := s.wire()
+		w.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 0\r\n"+end)
+		resp, err := http.ReadResponse(w.Responses, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !isReachable {
+			s.router.table.regions[0].upstream.markUnreachable(false)
+		}
+		body, err := io.ReadAll(resp.Body)
+		if _ = resp.Body.Close(); (err == nil && string(body) == first+"last") != isReachable {
+			t.Errorf("a region with isReachable = %t: got %d bytes and %v", isReachable, len(body), err)
+		}
 	}
 }
 

@@ -155,14 +155,19 @@ func (u *upstream) releaseBytes(n int) {
 	}
 }
 
-// extendDeadline gives the region until deadline to send the next part of a response. Because the response is already
-// being forwarded, it also marks the request as no longer retryable.
-func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
+// extendDeadline gives the region until deadline to send the next part of a response, and reports whether the round trip
+// continues. Because the response is already being forwarded, it also marks the request as no longer retryable.
+func (u *upstream) extendDeadline(c *conn, deadline time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if c.requestRetryable = false; !c.roundTripAborted {
-		_ = c.SetDeadline(deadline) // fails only if c is closed, which the read will report
-	}
+	c.requestRetryable = false
+	return !c.roundTripAborted && c.SetDeadline(deadline) == nil
+}
+
+func (u *upstream) isReachable() bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return u.reachable.Err() == nil
 }
 
 // releaseConn ends the round trip on the connection and frees its request slot. A reusable connection is pooled.

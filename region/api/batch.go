@@ -19,8 +19,6 @@ const (
 	// batchLinesPerCommit is the number of batch lines that are committed together as one chunk. A chunk's results are sent
 	// before the next chunk is committed.
 	batchLinesPerCommit = 1000
-	// maxWaitOfBegunBatch bounds the wait between two chunks. New batches give up much earlier, and so make room.
-	maxWaitOfBegunBatch = 5 * time.Minute
 )
 
 // postBatch serves POST /batch, with one NDJSON result line per request line. The whole body has already been read:
@@ -169,7 +167,7 @@ func (b *batchRequest) acquireCommitSlot() error {
 	if len(b.body) <= maxUnthrottledBatchBytes {
 		return nil
 	}
-	wait := maxWaitOfBegunBatch
+	wait := contract.MaxWaitOfBegunBatch
 	if b.parsedLineCount == 0 {
 		wait = b.api.cfg.RequestTimeout / 5 // A router in front must not time out.
 	}

@@ -3,6 +3,7 @@ package contract
 import (
 	"fmt"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 )
@@ -31,6 +32,9 @@ func (e *Error) Error() string { return e.Detail }
 func (c Code) WithDetail(format string, args ...any) error {
 	return &Error{c, fmt.Sprintf(format, args...)}
 }
+
+// MaxWaitOfBegunBatch bounds the wait between two chunks of a batch. New batches give up much earlier, and so make room.
+const MaxWaitOfBegunBatch = 5 * time.Minute
 
 // Limits of a request.
 const (
