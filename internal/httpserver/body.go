@@ -26,6 +26,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		return b, nil
 	}
 	c, _ := req.Conn().(*conn)
+	defer c.resetTransferTime() // A slow sender still gets its response.
 	c.pauseAfterRefusal(req)
 	need, final := 512, limit+1
 	if length >= 0 {
@@ -44,6 +45,8 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 			return b, cmp.Or(markBodyRead(req), c.reserveSmallBodyMemory(len(b)))
 		case err != nil:
 			return b, err
+		case c.mustYieldMemory():
+			return b, ErrNoMemory
 		}
 		if sent, err = c.extendReadDeadline(sent + n); err == nil {
 			b, err = c.growBuffer(b, 1, final)
@@ -65,7 +68,7 @@ func markBodyRead(req *fasthttp.RequestCtx) error {
 		if c.sawEOF {
 			return io.ErrUnexpectedEOF
 		}
-		c.lastFullyReadRequestNumber, c.transferTime = req.ConnRequestNum(), 0
+		c.lastFullyReadRequestNumber = req.ConnRequestNum()
 	}
 	return nil
 }

@@ -75,6 +75,11 @@ func ReserveResponseMemory(req *fasthttp.RequestCtx, n int) error {
 // isSlow reports whether the client has taken longer than BodyTimeout to send its body, or to read the response.
 func (c *conn) isSlow() bool { return c.transferTime > c.listener.server.BodyTimeout }
 
+// mustYieldMemory reports whether the client is slow, and holds memory that other requests may need.
+func (c *conn) mustYieldMemory() bool {
+	return c != nil && c.isSlow() && c.listener.largeBodyBytes.Load() > c.memoryLimit()
+}
+
 // memoryLimit returns how full the server's memory budget may be for this request to continue. A slow client gets half
 // the limit, so that it cannot starve fast ones.
 func (c *conn) memoryLimit() int64 {
@@ -104,6 +109,12 @@ type reservedMemory struct {
 
 // addTransferTime counts a read or write that began at the given time.
 func (c *conn) addTransferTime(begun time.Time) { c.transferTime += time.Since(begun) }
+
+func (c *conn) resetTransferTime() {
+	if c != nil {
+		c.transferTime = 0
+	}
+}
 
 // releaseMemory returns the memory of a finished request to the budget. It does nothing while the connection is active.
 func (c *conn) releaseMemory(state fasthttp.ConnState) {

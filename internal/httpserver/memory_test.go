@@ -192,18 +192,20 @@ func TestReadBody_TheLargestSmallBodyIsServedBesideLargeOnes(t *testing.T) {
 	send(t, address, little+1, 1).wants(503) // A larger one is refused before it has arrived.
 }
 
-// Who takes long leaves half of the room to others.
+// A slow client leaves half of the memory to others, whether or not its buffer must still grow.
 func TestReadBody_SlowClientsGetHalfOfTheRoom(t *testing.T) {
-	const large = 3 << 20
+	const large, part, parts = 3 << 20, 10 << 10, 8
 	address := serve(t, 4<<20, 300*time.Millisecond, func() {})
-	slow := send(t, address, large, 100<<10)
-	for range 8 {
-		time.Sleep(50 * time.Millisecond)
-		slow.send(strings.Repeat("a", 10<<10))
+	for _, atOnce := range []int{100 << 10, large - (parts+1)*part} {
+		slow := send(t, address, large, atOnce)
+		for range parts {
+			time.Sleep(50 * time.Millisecond)
+			slow.send(strings.Repeat("a", part))
+		}
+		slow.send(strings.Repeat("a", large-atOnce-parts*part))
+		slow.wants(503)
+		awaitMemory(t, address, large)
 	}
-	slow.send(strings.Repeat("a", large-180<<10))
-	slow.wants(503)
-	awaitMemory(t, address, large)
 }
 
 // The server's own delay does not make a client slow. The client would lose the response to a write that was made.

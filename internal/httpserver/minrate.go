@@ -41,11 +41,11 @@ func (c *conn) Write(p []byte) (written int, err error) {
 }
 
 func (c *conn) writePart(part []byte) (int, error) {
+	if c.mustYieldMemory() {
+		return 0, ErrNoMemory
+	}
 	now := time.Now()
 	if c.largeBodyBytes > 0 {
-		if c.isSlow() && c.listener.largeBodyBytes.Load() > c.memoryLimit() {
-			return 0, ErrNoMemory
-		}
 		defer c.addTransferTime(now)
 	}
 	if err := c.SetWriteDeadline(now.Add(c.listener.server.WriteTimeout)); err != nil {
