@@ -34,12 +34,8 @@ func (c *peerClock) maxError() time.Duration {
 // region's clock. A sample replaces the estimate if its possible error, half of its round trip, is no larger. A sample
 // that contradicts the estimate replaces it too, because the peer's clock must have jumped.
 func (c *peerClock) updateEstimate(r region.Report, self string, received time.Time) {
-	echo, ok := r.Echoes[self]
-	if !ok || echo.SentAt.IsZero() {
-		return
-	}
-	rtt := received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
-	if rtt < 0 {
+	rtt, ok := roundTripOf(r, self, received)
+	if !ok {
 		return
 	}
 	if rtt <= c.rtt || time.Since(c.rttMeasuredAt) >= rttMaxAge {
@@ -52,17 +48,19 @@ func (c *peerClock) updateEstimate(r region.Report, self string, received time.T
 	}
 }
 
+// roundTripOf returns the round trip from this region's last report to the peer's report r, and whether r shows one.
+func roundTripOf(r region.Report, self string, received time.Time) (rtt time.Duration, ok bool) {
+	echo := r.Echoes[self]
+	rtt = received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
+	return rtt, !echo.SentAt.IsZero() && rtt >= 0
+}
+
 // offsetFrom returns how far the peer's clock was ahead of otherClock at the given instant, or 0 if unknown.
 func (c *peerClock) offsetFrom(otherClock, at time.Time) time.Duration {
 	if c.estimatedAt.IsZero() {
 		return 0
 	}
 	return c.estimatedTime.Add(at.Sub(c.estimatedAt)).Sub(otherClock)
-}
-
-// timeSince returns how long ago the peer's clock showed the given time, or 0 if unknown.
-func (c *peerClock) timeSince(reading time.Time) time.Duration {
-	return max(0, c.offsetFrom(reading, time.Now()))
 }
 
 func (v View) clockOffset(p *peer) time.Duration {

@@ -50,7 +50,7 @@ func (t *Tracker) ObserveReport(r region.Report) {
 	p.clock.updateEstimate(r, t.self, t.now())
 	if t.local != nil {
 		p.acknowledgedSeq = max(p.acknowledgedSeq, t.acknowledgedSeq(r))
-		p.lag.recordReport(&r, t.local, v.monotonicNow, p.clock.timeSince(r.SentAt))
+		p.lag.recordReport(&r, t.local, v.monotonicNow, v.regionClockNow)
 		p.headHistory = p.headHistory.samplesAfter(r.Origin, t.local.Applied[r.Origin])
 	}
 	if v.sameTopology(p) {

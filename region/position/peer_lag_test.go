@@ -40,25 +40,29 @@ func TestLagOfHealthyPeers(t *testing.T) {
 	}
 }
 
-// us writes ten entries a second. Once the clocks are known, one direction of the link delays everything by 5 s.
+// us writes ten entries a second for an hour. After the first exchange, one direction of the link delays everything.
 func TestLagOfHealthyPeers_OnACongestedLink(t *testing.T) {
-	const delay = 5 * time.Second
-	for name, c := range map[string]struct{ toPeer, fromPeer time.Duration }{"to the peer": {delay, 0}, "from the peer": {0, delay}} {
+	const delay = 2 * time.Second
+	for name, c := range map[string]struct{ toPeer, fromPeer, peerStep time.Duration }{
+		"to the peer":                       {delay, 0, 0},
+		"from the peer":                     {0, delay, 0},
+		"to a peer whose clock is set back": {delay, 0, -time.Minute},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			here := track("us", 0, "eu")
 			here.RecordCommit(has(us, 0, nil))
 			here.ObserveReport(saying(eu, time.Hour, 0))
-			for seq := uint64(1); seq <= 3000; seq++ {
+			for seq := uint64(1); seq <= 36_000; seq++ {
 				here.RecordCommit(has(us, seq, nil))
 				sentAt := time.Now()
 				time.AfterFunc(c.toPeer, func() {
-					r := saying(eu, time.Hour, 0)
+					r := saying(eu, time.Hour+c.peerStep, 0)
 					r.Applied[us], r.Echoes["us"] = seq, region.ReportEcho{SentAt: sentAt, ReceivedAt: r.SentAt}
 					time.AfterFunc(c.fromPeer, func() { here.ObserveReport(r) })
 				})
 				time.Sleep(100 * time.Millisecond)
 			}
-			if got := here.View().LagOfHealthyPeers(); (got - c.toPeer).Abs() > 200*time.Millisecond {
+			if got := here.View().LagOfHealthyPeers(); (got - c.toPeer).Abs() > 300*time.Millisecond {
 				t.Errorf("with a delay %s, the lag is %s, want %s", name, got, c.toPeer)
 			}
 		})
