@@ -106,7 +106,7 @@ var (
 type EntryHints struct {
 	NoClientWaiting bool // no client waits for other regions to store the entry
 	Traced          bool // the entry contains a write of a traced request
-	IsBulk          bool // the entry was written by a slice of large batches
+	IsBulk          bool // the entry belongs to large batches, whose new records are not cached
 }
 
 // EncodedEntry is an entry in its encoded form, as the log stores it.

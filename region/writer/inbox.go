@@ -53,6 +53,7 @@ func (l *unappliedQueue) addEncodedEntries(records []region.EncodedEntry, first 
 		if err != nil {
 			return err
 		}
+		e.IsBulk = e.Seq <= l.lastBulkSeq // This includes the small entries between those of an import.
 		l.add(e)
 	}
 	return nil

@@ -30,7 +30,6 @@ type logMeter struct {
 	isBusy, isBlocked     bool          // at the last step of the writer
 	lastActiveAt          time.Time     // the last step that began or ended a busy or blocked period
 	busyTime, blockedTime time.Duration // since the last tick
-	rows, bulkRows        int           // how many have been queued since the last tick, and how many of those are from large batches
 	lastBusyAt            time.Time     // the last tick at which busyTime had reached minBusyShare
 	trend                 *schedule.Trend
 }
@@ -67,31 +66,18 @@ func (m *logMeter) recordFullDelivery(now, receivedAt time.Time) {
 	m.isBusy, m.lastActiveAt = true, now
 }
 
-// recordEntry counts an entry that has been queued.
-func (m *logMeter) recordEntry(e *region.Entry) {
-	rows := rowsOfEntries(e)
-	m.rows += rows
-	if e.IsBulk {
-		m.bulkRows += rows
-	}
-}
-
-// logsAwaitingDeps returns the logs that have spent most of a tick waiting for entries of other logs to arrive. It must
+// logsAwaitingDeps returns the logs that have spent most of a tick waiting for entries of another log to arrive. It must
 // precede mergeBacklog.
 func logsAwaitingDeps(tick time.Duration, queues map[crdt.Origin]*unappliedQueue) (logs []crdt.Origin) {
 	for log, q := range queues {
-		var others logMeter
-		for _, other := range queues {
-			if other != q {
-				others.busyTime += other.meter.busyTime
-				others.rows += other.meter.rows
-				others.bulkRows += other.meter.bulkRows
+		waited := q.meter.blockedTime
+		if awaited := queues[q.lastAwaitedLog]; awaited != nil {
+			if awaited.isImporting() {
+				continue // Of two imports over slow links, one always waits for the other, but both must pause.
 			}
+			waited -= awaited.meter.busyTime // The entries of a busy log have arrived.
 		}
-		waited := q.meter.blockedTime - others.busyTime // The entries of a busy log have arrived.
-		// Of two imports that share a slow path, one always waits for the other, but both must pause.
-		waitsForImport := 2*others.bulkRows > others.rows
-		if float64(waited) > minBlockedShare*float64(tick) && !waitsForImport {
+		if float64(waited) > minBlockedShare*float64(tick) {
 			logs = append(logs, log)
 		}
 	}
@@ -115,7 +101,7 @@ func (m *logMeter) growth(lastTick, now time.Time, lag region.Lag, lastAppliedAt
 	if float64(m.busyTime) >= minBusyShare*float64(now.Sub(lastTick)) {
 		m.lastBusyAt = now
 	}
-	m.busyTime, m.blockedTime, m.rows, m.bulkRows = 0, 0, 0, 0
+	m.busyTime, m.blockedTime = 0, 0
 	since := lastTick // A trend that began during an outage would count the whole backlog as growth.
 	if m.trend != nil {
 		since = lastTick.Add(-logOutageAfter)

@@ -38,8 +38,10 @@ func independent(r *remote) { r.entry(nil) }
 
 func imported(r *remote) { r.entry(nil).IsBulk = true }
 
-// afterEU makes entry n depend on entry n/100 of eu.
-func afterEU(r *remote) { r.entry(crdt.Vector{eu: uint64(1 + len(r.log)/100)}) }
+// afterEU makes each further n entries depend on one more entry of eu.
+func afterEU(n int) func(*remote) {
+	return func(r *remote) { r.entry(crdt.Vector{eu: uint64(1 + len(r.log)/n)}) }
+}
 
 // alternating makes the entries of eu and ap depend on each other by turns.
 func alternating(r *remote) {
@@ -100,8 +102,8 @@ func TestMergeBacklog_Causes(t *testing.T) {
 		"long slices of others": {[]source{reportFastLog("eu"), link("eu", 1280, noDelay, independent), longGarbageSlices}, 8000, true, nil},
 		"a slow link":           {[]source{reportFastLog("eu"), link("eu", 1280, 2*time.Second, independent)}, 8000, false, nil},
 		"beside a busy log":     {[]source{reportFastLog("eu"), slowLink, link("ap", 3000, noDelay, independent)}, 20, false, nil},
-		"behind a slow log":     {[]source{reportFastLog("ap"), slowLink, link("ap", 3000, noDelay, afterEU)}, 8000, false, []crdt.Origin{ap}},
-		"behind a slow import":  {[]source{reportFastLog("ap"), link("eu", 10, 100*time.Millisecond, imported), link("ap", 3000, noDelay, afterEU)}, 8000, false, nil},
+		"behind a slow log":     {[]source{reportFastLog("ap"), slowLink, link("ap", 3000, noDelay, afterEU(100))}, 8000, false, []crdt.Origin{ap}},
+		"behind a slow import":  {[]source{reportFastLog("ap"), link("eu", 1000, 2*time.Second, imported), link("ap", 100, 100*time.Millisecond, afterEU(1))}, 8000, false, nil},
 		"behind each other":     {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, alternating), link("ap", 3000, noDelay, alternating)}, 1, true, nil},
 		"behind a busy log":     {[]source{reportFastLog("eu"), link("eu", 3000, noDelay, independent), linkBehind("ap", eu)}, 20, true, nil},
 	} {

@@ -18,6 +18,8 @@ const (
 	blockedLogTimeout = 200 * time.Millisecond
 	// maxQueuedRows limits the unapplied rows of a log in memory. Later ones are prefetched again when they are read back.
 	maxQueuedRows = 4000
+	// bulkShareRows is the number of rows over which the share of large batches in a log is averaged.
+	bulkShareRows = 1000
 )
 
 // unappliedQueue holds entries of a remote log that are stored but not applied.
@@ -31,9 +33,12 @@ type unappliedQueue struct {
 	bytesPerRow        int         // the mean size of the latest rows
 	isPrefetching      atomic.Bool
 	lastAppliedAt      time.Time
-	lastAddedAt        time.Time // when the last entry was added
-	blockedSince       time.Time // when entries[0] was first found blocked; zero if it is not blocked
-	hasUnreadableEntry bool      // whether applying this log has stopped because a stored entry cannot be read
+	lastAddedAt        time.Time   // when the last entry was added
+	blockedSince       time.Time   // when entries[0] was first found blocked; zero if it is not blocked
+	lastAwaitedLog     crdt.Origin // the log on which an entry was last found blocked
+	lastBulkSeq        uint64      // the last received entry of large batches; the inbox does not store that hint
+	bulkShare          float64     // the share of large batches in about the last bulkShareRows rows that were received
+	hasUnreadableEntry bool        // whether applying this log has stopped because a stored entry cannot be read
 	meter              logMeter
 }
 
@@ -48,15 +53,26 @@ func (l *unappliedQueue) add(e *region.Entry) {
 	l.entries, l.lastAddedAt = append(l.entries, e), time.Now()
 	l.payloadBytes += len(e.Payload)
 	l.rows += rowsOfEntries(e)
-	l.meter.recordEntry(e)
 	l.bytesPerRow = l.payloadBytes / max(1, l.rows)
 }
+
+// noteReceived records what must be known of an entry even if it is stored only in the inbox.
+func (l *unappliedQueue) noteReceived(e *region.Entry) {
+	weight := min(1, float64(rowsOfEntries(e))/bulkShareRows)
+	l.lastDeps, l.bulkShare = e.Deps, l.bulkShare*(1-weight)
+	if e.IsBulk {
+		l.lastBulkSeq, l.bulkShare = e.Seq, l.bulkShare+weight
+	}
+}
+
+// isImporting reports whether the latest rows of the log are mostly from large batches.
+func (l *unappliedQueue) isImporting() bool { return l.bulkShare > 0.5 }
 
 // queueUnappliedEntry keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
 func (w *Writer) queueUnappliedEntry(e *region.Entry, p region.LogProgress) {
 	log := w.unappliedQueueOf(e.Origin)
-	log.lastDeps = e.Deps
+	log.noteReceived(e)
 	if p.Applied+uint64(len(log.entries))+1 == e.Seq && (log.payloadBytes < w.cfg.MaxUnappliedBytesPerLog && log.rows < maxQueuedRows || len(log.entries) == 0) {
 		log.add(e)
 		w.spilledLogs.Delete(e.Origin)
@@ -153,6 +169,7 @@ func (w *Writer) pruneUnappliedQueues() map[crdt.Origin]position.BlockedEntry {
 		if log.blockedSince.IsZero() {
 			log.blockedSince = time.Now()
 		}
+		log.lastAwaitedLog = on.Origin
 		waiting[origin] = position.BlockedEntry{MissingDep: on, Since: log.blockedSince}
 	}
 	return waiting
