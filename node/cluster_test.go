@@ -85,6 +85,11 @@ type clusterWorld struct {
 
 func newClusterWorld(t *testing.T) *clusterWorld {
 	c := &clusterWorld{t: t, ledger: newClientLedger(), journal: &logtest.Log{}, stop: func() {}}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("the log of us:\n%s", c.journal)
+		}
+	})
 	c.w = regiontest.New(t, regiontest.Options{NATSClusterRegion: "us", AdjustConfig: func(cfg *node.Config) {
 		if cfg.Region == "us" {
 			cfg.StoreDir = "" // it keeps nothing on this machine

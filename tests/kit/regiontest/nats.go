@@ -2,6 +2,7 @@ package regiontest
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"maps"
@@ -11,10 +12,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 
-	"github.com/pangea-db/pangea/internal/probe"
+	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/tests/kit/porttest"
 )
 
@@ -56,36 +60,66 @@ type NATSCluster struct {
 
 const natsConfigTemplate = `server_name: %[1]s
 listen: %[2]s
-http: %[3]s
-log_file: "%[4]s.log"
-jetstream { store_dir: %[4]q, max_memory_store: 64MB, max_file_store: 2GB }
-cluster { name: test, listen: %[5]s, routes: [%[6]s] }
+log_file: "%[3]s.log"
+jetstream { store_dir: %[3]q, max_memory_store: 64MB, max_file_store: 2GB }
+cluster { name: test, listen: %[4]s, routes: [%[5]s] }
 `
 
-// newNATSCluster starts a cluster and waits until all of its servers are healthy.
+// newNATSCluster starts a cluster that can replicate a stream. Servers of NATS 2.10 that start together sometimes never
+// elect a metadata leader, or never count one of them as a peer. Such a cluster is replaced.
 func newNATSCluster(t testing.TB) *NATSCluster {
+	t.Helper()
+	const attempts, formationTimeout = 5, 20 * time.Second
+	for range attempts {
+		c := startNATSCluster(t)
+		ctx, cancel := context.WithTimeout(t.Context(), formationTimeout)
+		err := c.replicateStream(ctx)
+		for err != nil && poll.Sleep(ctx, 100*time.Millisecond) {
+			err = c.replicateStream(ctx)
+		}
+		if cancel(); err == nil {
+			return c
+		}
+		t.Logf("a NATS cluster has not formed: %v", err)
+		c.Kill(t, c.Names()...)
+	}
+	t.Fatalf("none of %d NATS clusters has formed", attempts)
+	return nil
+}
+
+// replicateStream creates a stream with a replica on each server, and deletes it again.
+func (c *NATSCluster) replicateStream(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Second) // A cluster without a leader does not respond.
+	defer cancel()
+	conn, err := nats.Connect(c.URL())
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	js, err := jetstream.New(conn)
+	if err != nil {
+		return err
+	}
+	if _, err := js.CreateStream(ctx, jetstream.StreamConfig{Name: "probe", Replicas: len(c.addresses)}); err != nil {
+		return err
+	}
+	return js.DeleteStream(ctx, "probe")
+}
+
+func startNATSCluster(t testing.TB) *NATSCluster {
 	t.Helper()
 	c, dir := &NATSCluster{configFiles: map[string]string{}, processes: map[string]*exec.Cmd{}}, t.TempDir()
 	t.Cleanup(func() { c.Kill(t, c.Names()...) })
 	members := []string{porttest.Address(t), porttest.Address(t), porttest.Address(t)}
-	var monitors []string
 	for i, member := range members {
-		name, address, monitor := fmt.Sprintf("n%d", i+1), porttest.Address(t), porttest.Address(t)
+		name, address := fmt.Sprintf("n%d", i+1), porttest.Address(t)
 		store := filepath.Join(dir, name)
-		text := fmt.Sprintf(natsConfigTemplate, name, address, monitor, store, member, "nats://"+strings.Join(members, ", nats://"))
+		text := fmt.Sprintf(natsConfigTemplate, name, address, store, member, "nats://"+strings.Join(members, ", nats://"))
 		must(t, os.WriteFile(store+".conf", []byte(text), 0o600))
 		c.configFiles[name] = store + ".conf"
-		c.addresses, monitors = append(c.addresses, address), append(monitors, monitor)
+		c.addresses = append(c.addresses, address)
 	}
 	c.Start(t, c.Names()...)
-	for _, monitor := range monitors {
-		Eventually(t, Timeout, func() string {
-			if err := probe.Get(t.Context(), "http://"+monitor+"/healthz"); err != nil {
-				return "a NATS server is not healthy: " + err.Error()
-			}
-			return ""
-		})
-	}
 	return c
 }
 
