@@ -93,7 +93,7 @@ const maxBatchPause = 2 * contract.MaxWaitOfBegunBatch
 // renewBatchDeadline gives the next chunk of a batch another idleTimeout, if the region responds to health checks. A busy
 // region slows its batches on purpose.
 func (a *response) renewBatchDeadline() (renewed bool) {
-	return time.Since(a.lastPartAt) < maxBatchPause && a.upstream.isReachable() && a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
+	return time.Since(a.lastPartAt) < maxBatchPause && !a.upstream.isUnresponsive.Load() && a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
 }
 
 // classify returns the outcome of the attempt from the HTTP response. A 503 without a problem+json body counts as a

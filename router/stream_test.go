@@ -53,30 +53,41 @@ func TestStream_LongResponses(t *testing.T) {
 func TestStream_PausedBatch(t *testing.T) {
 	const timeout = 300 * time.Millisecond
 	first := strings.Repeat("line\n", 20_000)
-	for _, isReachable := range []bool{true, false} {
-		s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
-		s.region["us"].set(func(a *actor) {
-			a.handler = func(w http.ResponseWriter, r *http.Request) {
-				fmt.Fprint(w, first)
-				_ = http.NewResponseController(w).Flush()
-				if poll.Sleep(r.Context(), 7*timeout) {
-					fmt.Fprint(w, "last")
+	for name, c := range map[string]struct {
+		checks  []checkResult
+		isWhole bool
+	}{
+		"healthy":                    {nil, true},
+		"one lost check":             {[]checkResult{checkNoResponse}, true},
+		"not ready":                  {[]checkResult{checkRefused}, true},
+		"unresponsive":               {[]checkResult{checkNoResponse, checkNoResponse}, false},
+		"not ready and unresponsive": {[]checkResult{checkRefused, checkNoResponse}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newStage(t, func(c *Config) { c.Timeout, c.CheckInterval = timeout, time.Hour })
+			s.region["us"].set(func(a *actor) {
+				a.handler = func(w http.ResponseWriter, r *http.Request) {
+					fmt.Fprint(w, first)
+					_ = http.NewResponseController(w).Flush()
+					if poll.Sleep(r.Context(), 7*timeout) {
+						fmt.Fprint(w, "last")
+					}
 				}
+			})
+			w := s.wire()
+			w.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 0\r\n"+end)
+			resp, err := http.ReadResponse(w.Responses, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, result := range c.checks {
+				s.router.table.recordHealthCheck(0, result, name, time.Now())
+			}
+			body, err := io.ReadAll(resp.Body)
+			if _ = resp.Body.Close(); (err == nil && string(body) == first+"last") != c.isWhole {
+				t.Errorf("got %d bytes and %v, want the whole response: %t", len(body), err, c.isWhole)
 			}
 		})
-		w := s.wire()
-		w.Send(t, "POST /batch HTTP/1.1\r\nContent-Length: 0\r\n"+end)
-		resp, err := http.ReadResponse(w.Responses, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !isReachable {
-			s.router.table.regions[0].upstream.markUnreachable(false)
-		}
-		body, err := io.ReadAll(resp.Body)
-		if _ = resp.Body.Close(); (err == nil && string(body) == first+"last") != isReachable {
-			t.Errorf("a region with isReachable = %t: got %d bytes and %v", isReachable, len(body), err)
-		}
 	}
 }
 

@@ -19,6 +19,7 @@ func (w *regionTable) recordHealthCheck(i int, v checkResult, reason string, sta
 		r.rtt = now.Sub(start)
 		r.smoothedRTT = smoothRTT(r.smoothedRTT, r.rtt)
 	}
+	r.upstream.isUnresponsive.Store(!r.ready && v == checkNoResponse)
 	if r.ready != before.ready {
 		w.onReadyChange(r, i, v, now)
 	}

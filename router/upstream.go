@@ -52,6 +52,7 @@ type upstream struct {
 	connFreed       chan struct{}       // wakes a request that is waiting to dial when an existing connection becomes idle
 	bytesInFlight   *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
 	formatVersion   atomic.Int64        // the newest data format that the region supports, from its last passed health check
+	isUnresponsive  atomic.Bool         // whether the region is not ready, and did not respond to its last health check
 
 	mu           sync.Mutex
 	reachable    context.Context // is canceled while the region is unreachable, which also ends its dials
@@ -162,12 +163,6 @@ func (u *upstream) extendDeadline(c *conn, deadline time.Time) bool {
 	defer u.mu.Unlock()
 	c.requestRetryable = false
 	return !c.roundTripAborted && c.SetDeadline(deadline) == nil
-}
-
-func (u *upstream) isReachable() bool {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	return u.reachable.Err() == nil
 }
 
 // releaseConn ends the round trip on the connection and frees its request slot. A reusable connection is pooled.
