@@ -1,9 +1,11 @@
 package writer
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -39,6 +41,32 @@ func TestMergeBacklog_GrowsOnlyIfThisRegionIsTooSlow(t *testing.T) {
 		}
 		if growth != c.want {
 			t.Errorf("with %s, the growth is %d, want %d", name, growth, c.want)
+		}
+	}
+}
+
+// The log of ap is blocked on that of eu for a whole tick, in which nothing of eu arrives.
+func TestLogsAwaitingDeps_UnlessTheAwaitedLogIsImporting(t *testing.T) {
+	eu, ap := crdt.Origin{Region: "eu"}, crdt.Origin{Region: "ap"}
+	for name, c := range map[string]struct {
+		bulkRows, laterSmallRows int
+		sinceImport              time.Duration
+		isAwaiting               bool
+	}{
+		"small writes":                      {0, 2000, 0, true},
+		"an import":                         {2000, 0, 3 * time.Second, false},
+		"an import among small writes":      {2000, 100, 0, false},
+		"many small writes after an import": {2000, 2000, 0, true},
+		"an idle log after an import":       {2000, 0, importEndsAfter, true},
+	} {
+		awaited, blocked := &unappliedQueue{}, &unappliedQueue{lastAwaitedLog: eu, meter: logMeter{blockedTime: time.Second}}
+		for row := range c.bulkRows + c.laterSmallRows {
+			awaited.noteReceived(&region.Entry{Events: make([]region.Event, 1), EntryHints: region.EntryHints{IsBulk: row < c.bulkRows}})
+		}
+		awaited.lastBulkAt = awaited.lastBulkAt.Add(-c.sinceImport)
+		got := logsAwaitingDeps(time.Second, map[crdt.Origin]*unappliedQueue{eu: awaited, ap: blocked})
+		if slices.Contains(got, ap) != c.isAwaiting {
+			t.Errorf("behind %s, the logs that await dependencies are %v, want ap among them: %t", name, got, c.isAwaiting)
 		}
 	}
 }

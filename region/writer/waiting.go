@@ -20,6 +20,8 @@ const (
 	maxQueuedRows = 4000
 	// bulkShareRows is the number of rows over which the share of large batches in a log is averaged.
 	bulkShareRows = 1000
+	// importEndsAfter is the time without an entry of large batches after which a log no longer counts as importing.
+	importEndsAfter = 10 * time.Second
 )
 
 // unappliedQueue holds entries of a remote log that are stored but not applied.
@@ -37,6 +39,7 @@ type unappliedQueue struct {
 	blockedSince       time.Time   // when entries[0] was first found blocked; zero if it is not blocked
 	lastAwaitedLog     crdt.Origin // the log on which an entry was last found blocked
 	lastBulkSeq        uint64      // the last received entry of large batches; the inbox does not store that hint
+	lastBulkAt         time.Time   // when that entry was received
 	bulkShare          float64     // the share of large batches in about the last bulkShareRows rows that were received
 	hasUnreadableEntry bool        // whether applying this log has stopped because a stored entry cannot be read
 	meter              logMeter
@@ -61,12 +64,14 @@ func (l *unappliedQueue) noteReceived(e *region.Entry) {
 	weight := min(1, float64(rowsOfEntries(e))/bulkShareRows)
 	l.lastDeps, l.bulkShare = e.Deps, l.bulkShare*(1-weight)
 	if e.IsBulk {
-		l.lastBulkSeq, l.bulkShare = e.Seq, l.bulkShare+weight
+		l.lastBulkSeq, l.lastBulkAt, l.bulkShare = e.Seq, time.Now(), l.bulkShare+weight
 	}
 }
 
-// isImporting reports whether the latest rows of the log are mostly from large batches.
-func (l *unappliedQueue) isImporting() bool { return l.bulkShare > 0.5 }
+// isImporting reports whether the latest rows of the log are mostly from recent large batches.
+func (l *unappliedQueue) isImporting() bool {
+	return l.bulkShare > 0.5 && time.Since(l.lastBulkAt) < importEndsAfter
+}
 
 // queueUnappliedEntry keeps the unapplied entry e in memory if it directly follows the queued entries of its log and the
 // memory limit allows. Otherwise the entry is read back from the inbox table later.
