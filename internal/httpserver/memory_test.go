@@ -194,7 +194,7 @@ func TestReadBody_TheLargestSmallBodyIsServedBesideLargeOnes(t *testing.T) {
 
 // A slow client leaves half of the memory to others, whether or not its buffer must still grow.
 func TestReadBody_SlowClientsGetHalfOfTheRoom(t *testing.T) {
-	const large, part, parts = 3 << 20, 10 << 10, 8
+	const large, part, parts = 3 << 20, 10 << 10, 20
 	address := serve(t, 4<<20, 300*time.Millisecond, func() {})
 	for _, atOnce := range []int{100 << 10, large - (parts+1)*part} {
 		slow := send(t, address, large, atOnce)
