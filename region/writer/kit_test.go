@@ -49,6 +49,12 @@ func (r *rig) connect(t testing.TB, change func(*writer.Config)) *rig {
 	r.wire = regiontest.NewDBProxy(t, r.dsn)
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, change)
 	r.run(t, r.writer)
+	// If a test added peers before the writer's first step, the writer would wait for a snapshot from them.
+	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Timeout)
+	defer cancel()
+	if err := r.writer.WaitAcceptingDeliveries(ctx); err != nil {
+		t.Fatal("the writer accepts no deliveries:", err)
+	}
 	return r
 }
 
