@@ -55,16 +55,19 @@ func TestLagOfHealthyPeers_OnACongestedLink(t *testing.T) {
 			for seq := uint64(1); seq <= 36_000; seq++ {
 				here.RecordCommit(has(us, seq, nil))
 				sentAt := time.Now()
-				time.AfterFunc(c.toPeer, func() {
+				go func() { // In a bubble, concurrent timers of zero duration crash the race detector of Go 1.26.
+					time.Sleep(c.toPeer)
 					r := saying(eu, time.Hour+c.peerStep, 0)
 					r.Applied[us], r.Echoes["us"] = seq, region.ReportEcho{SentAt: sentAt, ReceivedAt: r.SentAt}
-					time.AfterFunc(c.fromPeer, func() { here.ObserveReport(r) })
-				})
+					time.Sleep(c.fromPeer)
+					here.ObserveReport(r)
+				}()
 				time.Sleep(100 * time.Millisecond)
 			}
 			if got := here.View().LagOfHealthyPeers(); (got - c.toPeer).Abs() > 300*time.Millisecond {
 				t.Errorf("with a delay %s, the lag is %s, want %s", name, got, c.toPeer)
 			}
+			time.Sleep(delay) // The last reports arrive.
 		})
 	}
 }
