@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region"
@@ -21,11 +20,9 @@ func TestConflicts_ArePagedAndRestored(t *testing.T) {
 	for n := range races {
 		path := fmt.Sprintf("/profile/%d", n)
 		w.OK(t, "us", "PUT", path, lost)
-		time.Sleep(2 * time.Millisecond)   // in which the same stamp ends
 		w.OK(t, "eu", "PUT", path, `"eu"`) // later, and it has not learned of the first
 	}
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"raced":"us","kept":1}`)
-	time.Sleep(2 * time.Millisecond)
 	w.OK(t, "eu", "PATCH", "/prefs/p", `{"raced":"eu"}`)
 	w.HealAll(t)
 	w.WaitConverged(t)

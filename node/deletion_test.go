@@ -3,7 +3,6 @@ package node_test
 import (
 	"encoding/json"
 	"testing"
-	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region"
@@ -139,7 +138,6 @@ func TestDeletion_AgainstWritesAcrossACut(t *testing.T) {
 		logins[i].delete()
 		carts[i].delete()
 		carts[i].write(2)
-		time.Sleep(2 * time.Millisecond) // in which the same stamp ends
 		raced[i].at("eu").write(2, "If-Match", "*")
 		logins[i].at("eu").write(2)
 		carts[i].at("eu").delete()

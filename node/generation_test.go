@@ -198,11 +198,8 @@ func TestDeletion_HidesWideRecordsBesideAnUnsyncedEpoch(t *testing.T) {
 	}
 	w.Start(t, "eu")
 	w.OK(t, "eu", "PATCH", "/prefs/wide", `{"before":1}`)
-	time.Sleep(2 * time.Millisecond) // Stamps count milliseconds, and these four writes need rising ones.
 	w.OK(t, "us", "DELETE", "/prefs/wide", "")
-	time.Sleep(2 * time.Millisecond)
 	w.OK(t, "eu", "PATCH", "/prefs/wide", `{"spared":true,"shadow":true}`)
-	time.Sleep(2 * time.Millisecond)
 	w.OK(t, "ap", "PATCH", "/prefs/wide", `{"shadow":false}`) // It wins until the deletion takes it.
 	w.Heal(t, "eu", "ap")
 	for _, name := range []string{"eu", "ap"} {

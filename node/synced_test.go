@@ -80,7 +80,6 @@ func TestDeletion_WinsAgainstARestartedRegion(t *testing.T) {
 			w.WaitReady(t, "eu")
 			for _, r := range sessions {
 				r.delete()
-				time.Sleep(2 * time.Millisecond) // Stamps count milliseconds, and the write must have a later one than the deletion.
 				r.at("eu").write(2, "If-Match", "*")
 			}
 			w.HealAll(t)

@@ -64,9 +64,16 @@ func (w *World) TryRequest(t testing.TB, name, method, path, body string, header
 	return Response{resp.StatusCode, resp.Header, string(text)}, err
 }
 
-// OK is like Do, but fails the test unless the status is 2xx.
+// OK is like Do, but fails the test unless the status is 2xx. Of two consecutive writes in different regions, the second
+// gets the later stamp.
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Response {
 	t.Helper()
+	if method != http.MethodGet {
+		if last := w.lastWrite.Load(); last != nil && last.region != name { // Stamps count milliseconds.
+			time.Sleep(time.Until(last.endedAt.Truncate(time.Millisecond).Add(time.Millisecond)))
+		}
+		defer func() { w.lastWrite.Store(&completedWrite{region: name, endedAt: time.Now()}) }()
+	}
 	a := w.Do(t, name, method, path, body, header...)
 	if _, restored := w.restoredRegions.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // retry: a restored region is briefly not ready when it detects the rollback
 		Eventually(t, Timeout, func() string {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -53,6 +54,12 @@ type World struct {
 	runningRegions    map[string]*runningRegion
 
 	restoredRegions sync.Map // the names of regions whose database was restored
+	lastWrite       atomic.Pointer[completedWrite]
+}
+
+type completedWrite struct {
+	region  string
+	endedAt time.Time
 }
 
 type runningRegion struct {
@@ -62,8 +69,8 @@ type runningRegion struct {
 	topologyReloads chan *topology.Topology
 }
 
-// New starts a world, and waits until every region is ready and accepts claims of handles. In the quick tier it skips the
-// test, unless opts.Quick is set.
+// New starts a world, and waits until every region is ready and accepts claims of handles and writes of its pinned keys.
+// In the quick tier it skips the test, unless opts.Quick is set.
 func New(t testing.TB, opts Options) *World {
 	t.Helper()
 	if !opts.Quick {
@@ -96,7 +103,21 @@ func New(t testing.TB, opts Options) *World {
 	for _, name := range opts.Regions { // A region can be ready a moment before it has verified its log, which handles need.
 		Eventually(t, Timeout, func() string { return w.Status(t, name).Handles.RejectionReason })
 	}
+	w.waitForPins(t)
 	return w
+}
+
+// waitForPins waits until every pin is in effect in its home region, which first needs a report from each peer.
+func (w *World) waitForPins(t testing.TB) {
+	t.Helper()
+	for prefix, home := range w.opts.Pins {
+		Eventually(t, Timeout, func() string {
+			if w.QueryInt(t, home, "select count(*) from pin where starts_with($1, prefix)", prefix) == 0 {
+				return prefix + " is not pinned to " + home
+			}
+			return ""
+		})
+	}
 }
 
 // newTopology returns a topology on free ports, including a proxy listener for each server of a NATS cluster.
