@@ -153,6 +153,7 @@ func TestLoad_KeysCanBeUniform(t *testing.T) {
 }
 
 func TestLoad_NobodyThere(t *testing.T) {
+	tier.Program(t, "wrk")
 	address := porttest.Address(t)
 	if _, err := complete(load.Load{}).Send(t.Context(), at(address)...); err == nil || !strings.Contains(err.Error(), "wrk on us") {
 		t.Errorf("got %v, want an error that names us", err)
@@ -160,6 +161,7 @@ func TestLoad_NobodyThere(t *testing.T) {
 }
 
 func TestLoad_CancelEndsIt(t *testing.T) {
+	tier.Program(t, "wrk")
 	t.Setenv("TMPDIR", t.TempDir())
 	address, _ := serve(t, http.StatusOK, "")
 	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
