@@ -10,6 +10,9 @@
 // All calls are idempotent. A call that fails may have changed some links. After a restart, toxiproxy has no links
 // until EnsureLinks creates them again.
 //
+// Toxiproxy flushes delayed data when a latency or a limit changes. On a link that is up, that call can time out if a
+// receiver is paused, or if a connection was closed less than one link delay ago.
+//
 // Cutting a connection with data in flight leaks goroutines of toxiproxy in the process that
 // serves it, (*ToxicStub).Run and (*ToxicLink).read: tests must not count them as leaks.
 package links

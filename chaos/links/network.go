@@ -2,6 +2,7 @@ package links
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -149,7 +150,7 @@ func (n *Network) forEachLink(ctx context.Context, links []topology.Link, do fun
 			return fmt.Errorf("toxiproxy has no link %s: run `pangea up`", l.Name())
 		}
 		if err := do(l, p); err != nil {
-			return fmt.Errorf("change link %s: %w", l.Name(), err)
+			return fmt.Errorf("change link %s: %w", l.Name(), explainTimeout(err))
 		}
 	}
 	return nil
@@ -161,9 +162,18 @@ func (n *Network) fetchProxies() (map[string]*toxiproxy.Proxy, error) {
 		return nil, fmt.Errorf("toxiproxy is not responding on %s: run `pangea up` (%w)", n.topo.Links.ToxiproxyAPI, transport.Err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("list links: %w", err)
+		return nil, fmt.Errorf("list links: %w", explainTimeout(err))
 	}
 	return proxies, nil
+}
+
+// explainTimeout adds advice to the error that toxiproxy's client returns for the HTML page of a request that has timed out.
+func explainTimeout(err error) error {
+	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
+		return fmt.Errorf("toxiproxy probably timed out on a connection whose receiver is paused or gone: "+
+			"start any paused region and try again, or restart with `pangea down` and `pangea up` (%w)", err)
+	}
+	return err
 }
 
 // RedirectUpstreams sends each link's traffic through an intermediary, which listens at address(link). The intermediary

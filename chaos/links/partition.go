@@ -51,6 +51,13 @@ func (n *Network) Heal(ctx context.Context, a, b string) error {
 // blackhole makes the proxy drop all bytes while it accepts connections. A disabled proxy is enabled only after the
 // dropping is set up, so that nothing gets through.
 func blackhole(p *toxiproxy.Proxy) error {
+	if err := dropAllBytes(p); err != nil {
+		return err
+	}
+	return enableProxy(p)
+}
+
+func dropAllBytes(p *toxiproxy.Proxy) error {
 	for _, name := range []string{upstreamBlackholeToxic, downstreamBlackholeToxic} {
 		if hasToxic(p, name) {
 			continue
@@ -60,7 +67,7 @@ func blackhole(p *toxiproxy.Proxy) error {
 			return err
 		}
 	}
-	return enableProxy(p)
+	return nil
 }
 
 func endPartition(_ topology.Link, p *toxiproxy.Proxy) error {
@@ -90,5 +97,13 @@ func (n *Network) ClearAllFaults(ctx context.Context) error {
 // clearLinkFaults removes all faults from one link. It ends a partition last, so that traffic resumes with the configured
 // latency already in place.
 func (n *Network) clearLinkFaults(l topology.Link, p *toxiproxy.Proxy) error {
-	return errors.Join(removeToxic(p, upstreamBandwidthToxic), removeToxic(p, downstreamBandwidthToxic), n.resetLatency(l, p), endPartition(l, p))
+	for _, name := range []string{upstreamBandwidthToxic, downstreamBandwidthToxic} {
+		if err := removeDelayingToxic(p, name); err != nil {
+			return err
+		}
+	}
+	if err := n.resetLatency(l, p); err != nil {
+		return err
+	}
+	return endPartition(l, p)
 }

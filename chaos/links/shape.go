@@ -2,7 +2,6 @@ package links
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -33,9 +32,10 @@ func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
 func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
-	return errors.Join(
-		replaceToxic(p, upstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": up, "jitter": upJitter}),
-		replaceToxic(p, downstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
+	if err := setToxic(p, upstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": float64(up), "jitter": float64(upJitter)}); err != nil {
+		return err
+	}
+	return setToxic(p, downstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": float64(down), "jitter": float64(downJitter)})
 }
 
 // LimitBandwidth limits each connection from region a to region b to the given rate, in kilobytes (1,000 bytes) per
@@ -61,7 +61,7 @@ func (n *Network) LimitBandwidth(ctx context.Context, a, b string, d Direction, 
 
 func setRateLimit(p *toxiproxy.Proxy, name string, rate int64) error {
 	if rate == 0 {
-		return removeToxic(p, name)
+		return removeDelayingToxic(p, name)
 	}
-	return replaceToxic(p, name, "bandwidth", toxiproxy.Attributes{"rate": rate})
+	return setToxic(p, name, "bandwidth", toxiproxy.Attributes{"rate": float64(rate)})
 }
