@@ -51,7 +51,7 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	world, err := initialTopology(l.BaseTopology())
+	world, err := initialTopology(ctx, l.BaseTopology())
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ func TestBeginning(t *testing.T) {
 		if len(names) == 1 {
 			base.Links = topology.LinkProxies{}
 		}
-		w, err := initialTopology(base)
+		w, err := initialTopology(t.Context(), base)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,13 +1,14 @@
 package members
 
 import (
+	"context"
 	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -16,23 +17,29 @@ const initialRegionCount, maxRegions = 2, 5
 
 // initialTopology returns the topology with which a round starts. Regions that join later are already listed, but
 // marked as removed, so that their addresses are known in advance.
-func initialTopology(base *topology.Topology) (*topology.Topology, error) {
+func initialTopology(ctx context.Context, base *topology.Topology) (*topology.Topology, error) {
 	w := *base
 	w.Regions = slices.Clone(base.Regions[:min(maxRegions, len(base.Regions))])
 	w.RTT, w.Links.Listeners, w.Handles.ShardsByHome = maps.Clone(base.RTT), map[string]string{}, map[string]string{}
-	p := &portAllocator{taken: map[string]bool{}}
+	var err error
+	reserve := func() (address string) {
+		if err == nil {
+			address, err = process.ReserveAddress(ctx)
+		}
+		return address
+	}
 	for _, name := range []string{"us", "eu", "ap", "sa", "af"} {
 		if len(w.Regions) < maxRegions && !slices.Contains(w.RegionNames(), name) {
-			w.Regions = append(w.Regions, topology.Region{Name: name, Router: p.allocate(), HTTP: p.allocate(), NATS: p.allocate(), NATSMonitor: p.allocate(), Postgres: p.allocate()})
+			w.Regions = append(w.Regions, topology.Region{Name: name, Router: reserve(), HTTP: reserve(), NATS: reserve(), NATSMonitor: reserve(), Postgres: reserve()})
 		}
 	}
 	if w.Links.ToxiproxyAPI == "" {
-		w.Links.ToxiproxyAPI = p.allocate()
+		w.Links.ToxiproxyAPI = reserve()
 	}
 	for _, link := range w.AllLinks() {
 		w.Links.Listeners[link.Name()] = base.Links.Listeners[link.Name()]
 		if w.Links.Listeners[link.Name()] == "" {
-			w.Links.Listeners[link.Name()] = p.allocate()
+			w.Links.Listeners[link.Name()] = reserve()
 		}
 	}
 	w.RTT = latencyMatrix(&w)
@@ -40,7 +47,7 @@ func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 		w.Handles.ShardsByHome[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/maxRegions, (i+1)*w.Handles.Shards/maxRegions-1)
 		w.Regions[i].Removed = i >= initialRegionCount
 	}
-	return &w, p.err
+	return &w, err
 }
 
 // topologyWithAllRegions returns a copy of the initial topology in which no region is marked as removed.
@@ -64,21 +71,4 @@ func latencyMatrix(w *topology.Topology) map[string]time.Duration {
 		}
 	}
 	return rtt
-}
-
-// portAllocator hands out free local addresses, each at most once.
-type portAllocator struct {
-	taken map[string]bool
-	err   error
-}
-
-func (p *portAllocator) allocate() string {
-	for p.err == nil {
-		var address string
-		if address, p.err = postgres.UnusedLoopbackAddress(); !p.taken[address] {
-			p.taken[address] = true
-			return address
-		}
-	}
-	return ""
 }

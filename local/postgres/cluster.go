@@ -28,6 +28,7 @@ type Cluster struct {
 	parentDirAccess        dirAccessMethod // how Postgres reaches the data directory's parent; set by PrepareStart
 	templateDataDir        string          // optional data directory that Init copies instead of running initdb
 	removeTemporaryCluster func() error    // deletes a temporary cluster; nil for other clusters
+	releaseAddress         func()          // ends the reservation of a temporary cluster's address
 }
 
 // New returns a Postgres cluster with the given data directory and listen address. It performs no I/O. dir must be

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"os/exec"
 	"strings"
 	"testing"
@@ -84,6 +85,30 @@ func exists(t *testing.T, key string) bool {
 		t.Fatal(err)
 	}
 	return strings.Contains(string(out), key)
+}
+
+// The port of a stopped cluster is not given to another caller. A server that takes it anyway makes the start fail.
+func TestStartTemporary_ReservesItsPort(t *testing.T) {
+	c := temporary(t)
+	var address string
+	if err := open(t, c.DSN(postgres.User)).QueryRow("select '127.0.0.1:' || current_setting('port')").Scan(&address); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.Stop(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if reservation, err := net.ListenPacket("udp", address); err == nil {
+		reservation.Close()
+		t.Errorf("%s is not reserved", address)
+	}
+	other, err := net.Listen("tcp", address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	if err, want := c.Start(t.Context()), "could not create any TCP/IP sockets"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
 }
 
 func TestCreateDatabase(t *testing.T) {

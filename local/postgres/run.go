@@ -43,7 +43,8 @@ func (c *Cluster) Start(ctx context.Context) error {
 		}
 		_, alive, err := process.Find(c.pidFile())
 		if err == nil && !alive {
-			err = fmt.Errorf("postgres ended while it started, see %s", c.logFile())
+			lastLines, _ := exec.Command("tail", "-n", "5", c.logFile()).Output() // The lines only add detail to the error.
+			err = fmt.Errorf("postgres ended while it started: %s (log: %s)", process.FailureLine(lastLines), c.logFile())
 		}
 		return false, err
 	})

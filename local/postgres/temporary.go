@@ -37,13 +37,15 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 	if err != nil {
 		return nil, err
 	}
-	address, err := UnusedLoopbackAddress()
-	if err != nil {
-		return nil, err
-	}
+	lifetime, releaseAddress := context.WithCancel(context.Background())
+	address, err := process.ReserveAddress(lifetime)
 	c := New(filepath.Join(dataRoot, "data"), address, bin)
-	c.maxConnections = 400
-	if c.removeTemporaryCluster, err = process.RunAtExit(cleanupScript, dir, dataRoot, c.socketDir()); err != nil {
+	c.maxConnections, c.releaseAddress = 400, releaseAddress
+	if err == nil {
+		c.removeTemporaryCluster, err = process.RunAtExit(cleanupScript, dir, dataRoot, c.socketDir())
+	}
+	if err != nil {
+		releaseAddress()
 		return nil, err
 	}
 	if err := c.Start(ctx); err != nil {
@@ -54,6 +56,7 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 
 // Close ends a temporary cluster, and deletes it with all its data.
 func (c *Cluster) Close() error {
+	defer c.releaseAddress()
 	// SIGQUIT stops the server without a checkpoint. SIGKILL would leak shared memory segments.
 	stopped := process.Stop(context.Background(), c.pidFile(), syscall.SIGQUIT)
 	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.removeTemporaryCluster())

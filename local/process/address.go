@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"strings"
 	"syscall"
@@ -48,4 +49,28 @@ func CheckAddressFree(ctx context.Context, address string) error {
 		}
 	}
 	return taken
+}
+
+// ReserveAddress returns a free TCP address on the loopback interface. Until ctx ends, no other caller in any process
+// gets that address, so a server finds it free whenever it starts. The port is below the ephemeral range. The
+// reservation is a UDP socket on the same port.
+func ReserveAddress(ctx context.Context) (string, error) {
+	const firstPort, numPorts = 10_000, 10_000
+	var lastErr error
+	for range numPorts {
+		address := fmt.Sprintf("127.0.0.1:%d", firstPort+rand.IntN(numPorts))
+		reservation, err := net.ListenPacket("udp", address)
+		if err != nil {
+			lastErr = err
+			continue
+		}
+		// The probe dials, because a child process that is being forked would briefly inherit a listening socket.
+		if conn, err := net.Dial("tcp", address); err == nil {
+			lastErr = errors.Join(&AddressInUseError{Address: address}, conn.Close(), reservation.Close())
+			continue
+		}
+		context.AfterFunc(ctx, func() { reservation.Close() })
+		return address, nil
+	}
+	return "", fmt.Errorf("find a free port from %d to %d: %w", firstPort, firstPort+numPorts-1, lastErr)
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"github.com/pangea-db/pangea/local/postgres"
+	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -27,7 +27,7 @@ func (s *Stack) StartTemporaryStack(ctx context.Context, world *topology.Topolog
 	if err := s.removeTemporaryStack(ctx, report); err != nil {
 		return nil, fmt.Errorf("clean up after the last measurement: %w", err)
 	}
-	world, err := withoutExternalResources(world)
+	world, err := withoutExternalResources(ctx, world)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (s *Stack) CheckStopped() error {
 
 // withoutExternalResources returns a copy of the topology in which external databases and credentials are replaced by local
 // ones. It fails if the topology uses an external NATS cluster.
-func withoutExternalResources(world *topology.Topology) (*topology.Topology, error) {
+func withoutExternalResources(ctx context.Context, world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
 		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")
 	}
@@ -78,7 +78,7 @@ func withoutExternalResources(world *topology.Topology) (*topology.Topology, err
 		if !r.HasExternalDatabase() {
 			continue
 		}
-		address, err := postgres.UnusedLoopbackAddress()
+		address, err := process.ReserveAddress(ctx)
 		if err != nil {
 			return nil, err
 		}
