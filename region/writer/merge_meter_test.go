@@ -90,6 +90,7 @@ func reportFastLog(peer string) source {
 // dependencies only if the link of another log is the cause.
 func TestMergeBacklog_Causes(t *testing.T) {
 	tier.Full(t)
+	tier.WithoutRaceDetector(t) // With the detector, one delivery can keep the writer busy for minBusyShare of a tick.
 	const noDelay = time.Microsecond
 	slowLink := link("eu", 10, 100*time.Millisecond, independent)
 	for name, c := range map[string]struct {
