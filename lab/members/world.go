@@ -1,8 +1,8 @@
 package members
 
 import (
-	"context"
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"

@@ -53,7 +53,7 @@ func CheckAddressFree(ctx context.Context, address string) error {
 
 // ReserveAddress returns a free TCP address on the loopback interface. Until ctx ends, no other caller in any process
 // gets that address, so a server finds it free whenever it starts. The port is below the ephemeral range. The
-// reservation is a UDP socket on the same port.
+// reservation is a UDP socket on the same port. ctx must be one that can be canceled.
 func ReserveAddress(ctx context.Context) (string, error) {
 	const firstPort, numPorts = 10_000, 10_000
 	var lastErr error
