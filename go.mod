@@ -114,7 +114,7 @@ require (
 	gopkg.in/tomb.v1 v1.0.0-20141024135613-dd632973f1e7 // indirect
 )
 
-// internal/tool launches the tools of tools/go.mod. Toxiproxy is listed here because pangea links it anyway.
+// internal/tool launches the tools of tools/go.mod. Toxiproxy is listed here because pangea links it, and tests run it.
 tool (
 	github.com/Shopify/toxiproxy/v2/cmd/cli
 	github.com/Shopify/toxiproxy/v2/cmd/server

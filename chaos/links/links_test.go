@@ -259,7 +259,6 @@ func TestNetwork_LayKeepsCutsAndLatencies(t *testing.T) {
 	}
 }
 
-// Under -race this is what shows that an in-process cluster may cut links while it works.
 func TestNetwork_FaultsUnderTraffic(t *testing.T) {
 	n, topo := serve(t)
 	ctx, stop := context.WithCancel(t.Context())

@@ -1,83 +1,113 @@
-// Package linktest runs toxiproxy inside a test process, to simulate the links between regions.
+// Package linktest runs toxiproxy for a test, to simulate the links between regions. Toxiproxy is a process of its own,
+// because it has data races and leaks goroutines.
 package linktest
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net"
-	"net/http"
-	"sync"
+	"os"
+	"os/exec"
+	"strings"
 	"time"
 
-	"github.com/Shopify/toxiproxy/v2"
-	"github.com/rs/zerolog"
-
 	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Server is a toxiproxy within this process, for tests.
+// startTimeout bounds the wait for toxiproxy's API.
+const startTimeout = time.Minute
+
+// runUntilEOF is a shell script that runs its arguments until its input ends, which the death of the test also causes.
+// It fails if the program has ended before.
+const runUntilEOF = `"$@" & read -r _; kill -KILL $!; wait $! 2>/dev/null; [ $? -gt 128 ]`
+
+// Server is a running toxiproxy.
 type Server struct {
-	topo      *topology.Topology
-	toxiproxy *toxiproxy.ApiServer
-	api       *http.Server
-	serving   sync.WaitGroup
+	topo *topology.Topology
+	stop func() error
 }
 
-// Serve starts an in-process toxiproxy and creates the links of topo. Addresses in topo may have port 0;
-// Server.Topology returns the ports chosen. The caller must call Close.
-func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
-	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", topo.Links.ToxiproxyAPI)
-	if err != nil {
-		return nil, fmt.Errorf("listen for toxiproxy's API: %w", err)
+// Serve starts a toxiproxy and creates the links of topo. Addresses in topo may have port 0; Server.Topology returns the
+// ports chosen, which are reserved until ctx ends. The caller must call Close.
+func Serve(ctx context.Context, topo *topology.Topology) (s *Server, err error) {
+	s = &Server{}
+	if s.topo, err = withReservedPorts(ctx, topo); err != nil {
+		return nil, err
 	}
-	s := &Server{toxiproxy: toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), zerolog.Nop())}
-	s.api = &http.Server{Handler: serializeRequests(s.toxiproxy.Routes()), ReadHeaderTimeout: 5 * time.Second}
-	s.serving.Go(func() { _ = s.api.Serve(listener) })
-	if s.topo, err = createLinks(ctx, topo, listener.Addr().String()); err != nil {
+	if s.stop, err = start(ctx, s.topo.Links.ToxiproxyAPI); err != nil {
+		return nil, fmt.Errorf("start toxiproxy: %w", err)
+	}
+	if err := links.Open(s.topo).EnsureLinks(ctx); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
 }
 
-// createLinks creates the links of topo in the toxiproxy at api, and returns a copy of topo with the actual listen
-// addresses.
-func createLinks(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
-	actual := *topo
-	actual.Links = topology.LinkProxies{ToxiproxyAPI: api, Listeners: maps.Clone(topo.Links.Listeners)}
-	n := links.Open(&actual)
-	if err := n.EnsureLinks(ctx); err != nil {
-		return nil, err
+// withReservedPorts returns a copy of topo without port 0. A link that is cut would otherwise lose its ephemeral port.
+func withReservedPorts(ctx context.Context, topo *topology.Topology) (_ *topology.Topology, err error) {
+	reserve := func(address string) string {
+		if err == nil && strings.HasSuffix(address, ":0") {
+			address, err = process.ReserveAddress(ctx)
+		}
+		return address
 	}
-	states, err := n.Status(ctx)
+	actual := *topo
+	actual.Links = topology.LinkProxies{ToxiproxyAPI: reserve(topo.Links.ToxiproxyAPI), Listeners: map[string]string{}}
+	for name, address := range topo.Links.Listeners {
+		actual.Links.Listeners[name] = reserve(address)
+	}
+	return &actual, err
+}
+
+// start runs toxiproxy, and waits until its API accepts connections.
+func start(ctx context.Context, api string) (stop func() error, err error) {
+	program, err := findProgram(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, l := range states {
-		actual.Links.Listeners[l.Name()] = l.Listen
+	host, port, _ := net.SplitHostPort(api)
+	shell := exec.Command("/bin/sh", "-c", runUntilEOF, "toxiproxy", program, "-host", host, "-port", port)
+	shell.Env, shell.Stderr = append(os.Environ(), "LOG_LEVEL=disabled"), os.Stderr // A panic of toxiproxy shows there.
+	input, err := shell.StdinPipe()
+	if err == nil {
+		err = shell.Start()
 	}
-	return &actual, nil
+	if err != nil {
+		return nil, err
+	}
+	stop = func() error { return errors.Join(input.Close(), shell.Wait()) }
+	ctx, cancel := context.WithTimeout(ctx, startTimeout)
+	defer cancel()
+	err = poll.Until(ctx, 5*time.Millisecond, func() (bool, error) {
+		conn, err := net.Dial("tcp", api)
+		return err == nil && conn.Close() == nil, nil
+	})
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("wait for %s: %w", api, err), stop())
+	}
+	return stop, nil
+}
+
+// findProgram returns the path of toxiproxy's server, which is a tool of this module. ./test builds it once for all tests.
+func findProgram(ctx context.Context) (string, error) {
+	if path := os.Getenv("PANGEA_TEST_TOXIPROXY"); path != "" {
+		return path, nil
+	}
+	build := exec.CommandContext(ctx, "go", "tool", "-n", "server")
+	build.Stderr = os.Stderr
+	path, err := build.Output()
+	if err != nil {
+		return "", fmt.Errorf("go tool -n server: %w", err)
+	}
+	return strings.TrimSpace(string(path)), nil
 }
 
 // Topology returns the topology with the addresses that the server actually listens on.
 func (s *Server) Topology() *topology.Topology { return s.topo }
 
-// Close stops the API server and closes all links and their connections.
-func (s *Server) Close() error {
-	err := errors.Join(s.api.Close(), s.toxiproxy.Collection.Clear())
-	s.serving.Wait()
-	return err
-}
-
-// serializeRequests makes h handle one request at a time, because toxiproxy has data races between concurrent API
-// requests.
-func serializeRequests(h http.Handler) http.Handler {
-	var mu sync.Mutex
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
-		h.ServeHTTP(w, r)
-	})
-}
+// Close stops toxiproxy, which closes all links and their connections. It fails if toxiproxy has crashed.
+func (s *Server) Close() error { return s.stop() }

@@ -3,7 +3,7 @@
 //
 //	w := regiontest.New(t, regiontest.Options{})     us, eu and ap, ready
 //	w.OK(t, "us", "POST", "/counter/a/incr", "")     a request to one region
-//	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)   also Heal, HealAll, SetRTT
+//	w.CutLink(t, "us", "eu", links.BothWays, links.Refuse)   also Heal, HealAll, SetRTT
 //	w.Stop(t, "eu"); w.Start(t, "eu")                restart a region
 //	w.WaitConverged(t)                               equal vectors, equal digests
 //	w.QueryInt(t, "us", "select count(*) from outbox") what the database holds
