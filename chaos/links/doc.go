@@ -10,9 +10,7 @@
 // All calls are idempotent. A call that fails may have changed some links. After a restart, toxiproxy has no links
 // until EnsureLinks creates them again.
 //
-// Toxiproxy flushes delayed data when a latency or a limit changes. On a link that is up, that call can time out if a
-// receiver is paused, or if a connection was closed less than one link delay ago.
-//
-// Cutting a connection with data in flight leaks goroutines of toxiproxy in the process that
-// serves it, (*ToxicStub).Run and (*ToxicLink).read: tests must not count them as leaks.
+// Toxiproxy cannot change a toxic while it waits to write to a connection. A call therefore times out if a paused
+// receiver has let its socket's buffers fill, and the change takes effect when the receiver reads again. If that
+// connection is closed instead, toxiproxy must be restarted.
 package links

@@ -1,46 +1,97 @@
 package links_test
 
 import (
+	"bytes"
+	"crypto/rand"
 	"errors"
+	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
+	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
+
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
 // Toxiproxy takes 5 s for each chunk that it flushes to a closed connection, and serves no other call for that link.
-func TestNetwork_HealsAtOnceAfterACutWithDataInFlight(t *testing.T) {
-	const rtt, maxHealTime = 4 * time.Second, 4 * time.Second
-	for name, fault := range map[string]struct {
-		rtt  time.Duration
-		rate int64
-	}{"no other fault": {rtt: rtt}, "added latency": {rtt: 2 * rtt}, "a limit": {rate: 1}} {
-		t.Run(name, func(t *testing.T) {
-			n, topo := serve(t)
-			topo.RTT["us-eu"] = rtt
-			err := errors.Join(
-				n.SetLatency(t.Context(), "us", "eu", fault.rtt, 0),
-				n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, fault.rate))
-			if err != nil {
-				t.Fatal(err)
-			}
-			sendChunks(t, topo, 5)
-			begun := time.Now()
-			if err := errors.Join(n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse), n.ClearAllFaults(t.Context())); err != nil {
-				t.Fatal(err)
-			}
-			if took := time.Since(begun); took > maxHealTime {
-				t.Errorf("the cut and the heal took %v, want at most %v", took, maxHealTime)
-			}
-			if got := find(t, n, "us_eu_http"); got.Health != links.Healthy || got.RTT != rtt || got.UpstreamLimitKBps != 0 {
-				t.Errorf("the link is %+v, want it healthy and unlimited, with a round trip of %v", got, rtt)
-			}
-		})
+func TestNetwork_ChangesAtOnceWithDataInFlight(t *testing.T) {
+	const rtt, maxChangeTime = 20 * time.Second, 10 * time.Second
+	cut := func(n *links.Network, _ net.Conn) error {
+		return n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse)
 	}
+	ends := map[string]func(n *links.Network, receiver net.Conn) error{
+		"a cut": cut,
+		"a healed cut": func(n *links.Network, _ net.Conn) error {
+			return errors.Join(cut(n, nil), n.Heal(t.Context(), "us", "eu"))
+		},
+		"a killed receiver": func(_ *links.Network, receiver net.Conn) error { return receiver.Close() },
+		"an open receiver":  func(*links.Network, net.Conn) error { return nil },
+	}
+	for end, endConnection := range ends {
+		for _, fault := range []struct {
+			rtt  time.Duration
+			rate int64
+		}{{rtt, 0}, {rtt, 1}, {0, 1}} {
+			t.Run(fmt.Sprintf("%s with %v and %d KBps", end, fault.rtt, fault.rate), func(t *testing.T) {
+				t.Parallel()
+				n, topo := serve(t)
+				sender, receiver := connect(t, n, topo)
+				must(t, n.SetLatency(t.Context(), "us", "eu", fault.rtt, 0), n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, fault.rate))
+				sendChunks(t, sender, 8)
+				begun := time.Now()
+				must(t, endConnection(n, receiver), n.SetLatency(t.Context(), "us", "eu", 2*rtt, 0), n.ClearAllFaults(t.Context()))
+				if took := time.Since(begun); took > maxChangeTime {
+					t.Errorf("the changes took %v, want at most %v", took, maxChangeTime)
+				}
+				if got := find(t, n, "us_eu_http"); got.Health != links.Healthy || got.RTT != topo.RTT["us-eu"] || got.UpstreamLimitKBps != 0 {
+					t.Errorf("the link is %+v, want it healthy and unlimited, with the configured round trip", got)
+				}
+			})
+		}
+	}
+}
+
+func TestNetwork_ChangesLoseNoData(t *testing.T) {
+	n, topo := serve(t)
+	sender, receiver := connect(t, n, topo)
+	sent := make([]byte, 64<<20) // This exceeds the buffers of toxiproxy and of the sockets.
+	_, _ = rand.Read(sent)
+	must(t, n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 100))
+	go func() { _, _ = sender.Write(sent); sender.Close() }()
+	changed := make(chan error, 1)
+	time.AfterFunc(time.Second, func() {
+		changed <- errors.Join(
+			n.SetLatency(t.Context(), "us", "eu", time.Second, 0),
+			n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 200),
+			n.ClearAllFaults(t.Context()))
+	})
+	received, err := io.ReadAll(receiver)
+	must(t, err, <-changed)
+	if !bytes.Equal(received, sent) {
+		t.Errorf("the %d bytes received differ from the %d bytes sent", len(received), len(sent))
+	}
+}
+
+// The limit has split a chunk and waits for a slow receiver, for which a second limit stands, when its rate is raised.
+func TestNetwork_RaisesALimitBeforeASlowReceiver(t *testing.T) {
+	n, topo := serve(t)
+	sender, receiver := connect(t, n, topo)
+	must(t, n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 100))
+	p, err := toxiproxy.NewClient(topo.Links.ToxiproxyAPI).Proxy("us_eu_http")
+	must(t, err)
+	_, err = p.AddToxic("slow_receiver", "bandwidth", "upstream", 1, toxiproxy.Attributes{"rate": 10})
+	must(t, err)
+	sendChunks(t, sender, 1)
+	_, err = io.ReadFull(receiver, make([]byte, 3000))
+	must(t, err, n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 1e6))
+	_, err = io.ReadFull(receiver, make([]byte, 32<<10-3000))
+	must(t, err)
 }
 
 func TestNetwork_ChangingACutLinkKeepsItsOtherFaults(t *testing.T) {
@@ -93,17 +144,33 @@ func TestNetwork_ExplainsATimeoutOfToxiproxy(t *testing.T) {
 	}
 }
 
-// sendChunks sends chunks of 1 KB from us to eu, far enough apart for toxiproxy to read each separately.
-func sendChunks(t *testing.T, topo *topology.Topology, count int) {
+// connect returns both ends of a connection over the link us_eu_http.
+func connect(t *testing.T, n *links.Network, topo *topology.Topology) (sender, receiver net.Conn) {
 	t.Helper()
-	conn, err := dial(t, topo, "us", "eu", topology.HTTP)
-	if err != nil {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer listener.Close()
+	must(t, n.RedirectUpstreams(t.Context(), func(topology.Link) string { return listener.Addr().String() }))
+	sender, err = dial(t, topo, "us", "eu", topology.HTTP)
+	must(t, err)
+	receiver, err = listener.Accept()
+	must(t, err)
+	t.Cleanup(func() { receiver.Close() })
+	must(t, receiver.SetDeadline(time.Now().Add(time.Minute)))
+	return sender, receiver
+}
+
+// sendChunks sends at least count chunks, because toxiproxy reads at most 32 KB at once. It then lets toxiproxy read them.
+func sendChunks(t *testing.T, conn net.Conn, count int) {
+	t.Helper()
+	_, err := conn.Write(make([]byte, count*32<<10))
+	must(t, err)
+	time.Sleep(100 * time.Millisecond)
+}
+
+func must(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
-	}
-	for range count {
-		if _, err := conn.Write(make([]byte, 1000)); err != nil {
-			t.Fatal(err)
-		}
-		time.Sleep(20 * time.Millisecond)
 	}
 }

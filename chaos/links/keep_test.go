@@ -69,7 +69,7 @@ func deleteLink(t *testing.T, topo *topology.Topology, link string) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-func TestMaintainLinks_KeepsACutLinkWhoseLatencyIsBeingSet(t *testing.T) {
+func TestMaintainLinks_KeepsALinkThatIsIncompleteOnce(t *testing.T) {
 	n, topo := serve(t)
 	if err := n.Partition(t.Context(), "us", "eu", links.BothWays, links.Refuse); err != nil {
 		t.Fatal(err)

@@ -80,7 +80,7 @@ func (n *Network) RemoveLinks(ctx context.Context, names []string) error {
 }
 
 // MaintainLinks creates missing links until ctx is done, and prints the result to out whenever it changes. It replaces a
-// link only if two checks in a row find it incomplete, because a cut link looks incomplete while its latency is being set.
+// link only if two checks in a row find it incomplete, because another process may still be creating it.
 func (n *Network) MaintainLinks(ctx context.Context, out io.Writer) error {
 	printed, incomplete := "", []string(nil)
 	_ = poll.Until(ctx, linkCheckInterval, func() (bool, error) { // the only possible error is the cancellation of ctx

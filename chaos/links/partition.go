@@ -51,13 +51,6 @@ func (n *Network) Heal(ctx context.Context, a, b string) error {
 // blackhole makes the proxy drop all bytes while it accepts connections. A disabled proxy is enabled only after the
 // dropping is set up, so that nothing gets through.
 func blackhole(p *toxiproxy.Proxy) error {
-	if err := dropAllBytes(p); err != nil {
-		return err
-	}
-	return enableProxy(p)
-}
-
-func dropAllBytes(p *toxiproxy.Proxy) error {
 	for _, name := range []string{upstreamBlackholeToxic, downstreamBlackholeToxic} {
 		if hasToxic(p, name) {
 			continue
@@ -67,7 +60,7 @@ func dropAllBytes(p *toxiproxy.Proxy) error {
 			return err
 		}
 	}
-	return nil
+	return enableProxy(p)
 }
 
 func endPartition(_ topology.Link, p *toxiproxy.Proxy) error {
@@ -98,7 +91,7 @@ func (n *Network) ClearAllFaults(ctx context.Context) error {
 // latency already in place.
 func (n *Network) clearLinkFaults(l topology.Link, p *toxiproxy.Proxy) error {
 	for _, name := range []string{upstreamBandwidthToxic, downstreamBandwidthToxic} {
-		if err := removeDelayingToxic(p, name); err != nil {
+		if err := setRateLimit(p, name, 0); err != nil {
 			return err
 		}
 	}

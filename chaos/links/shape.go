@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// SetLatency sets the round-trip time between regions a and b to rtt ± jitter. Connections stay open.
+// SetLatency sets the round-trip time between regions a and b to rtt ± jitter. Connections stay open. A bandwidth
+// limit is lifted for about 100 ms during the change, and remains lifted if the change fails.
 func (n *Network) SetLatency(ctx context.Context, a, b string, rtt, jitter time.Duration) error {
 	if rtt < 0 || jitter < 0 || jitter > rtt {
 		return fmt.Errorf("round trip %v with jitter %v: want 0 <= jitter <= round trip", rtt, jitter)
@@ -32,10 +33,26 @@ func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
 func setLatency(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
-	if err := setToxic(p, upstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": float64(up), "jitter": float64(upJitter)}); err != nil {
+	if err := setDelay(p, upstreamLatencyToxic, upstreamBandwidthToxic, up, upJitter); err != nil {
 		return err
 	}
-	return setToxic(p, downstreamLatencyToxic, "latency", toxiproxy.Attributes{"latency": float64(down), "jitter": float64(downJitter)})
+	return setDelay(p, downstreamLatencyToxic, downstreamBandwidthToxic, down, downJitter)
+}
+
+// setDelay sets the latency of one direction, in milliseconds. It lifts that direction's limit meanwhile, because
+// toxiproxy cannot update a latency toxic that waits for the limit to accept a chunk.
+func setDelay(p *toxiproxy.Proxy, latencyToxic, bandwidthToxic string, latency, jitter int64) error {
+	if hasToxic(p, latencyToxic) && attributeOf(p, latencyToxic, "latency") == latency && attributeOf(p, latencyToxic, "jitter") == jitter {
+		return nil
+	}
+	rate := attributeOf(p, bandwidthToxic, "rate")
+	if err := setRateLimit(p, bandwidthToxic, 0); err != nil {
+		return err
+	}
+	if err := setToxic(p, latencyToxic, "latency", toxiproxy.Attributes{"latency": latency, "jitter": jitter}); err != nil {
+		return err
+	}
+	return setRateLimit(p, bandwidthToxic, rate)
 }
 
 // LimitBandwidth limits each connection from region a to region b to the given rate, in kilobytes (1,000 bytes) per
@@ -59,9 +76,17 @@ func (n *Network) LimitBandwidth(ctx context.Context, a, b string, d Direction, 
 	})
 }
 
+// setRateLimit sets the rate of the named bandwidth toxic. A rate of 0 lifts the limit. The toxic is switched off before
+// its rate changes, because toxiproxy can panic if the rate rises while a chunk is being split.
 func setRateLimit(p *toxiproxy.Proxy, name string, rate int64) error {
-	if rate == 0 {
-		return removeDelayingToxic(p, name)
+	current := attributeOf(p, name, "rate")
+	if rate == current {
+		return nil
 	}
-	return setToxic(p, name, "bandwidth", toxiproxy.Attributes{"rate": float64(rate)})
+	if current > 0 {
+		if err := updateToxic(p, name, toxicOff, toxiproxy.Attributes{}); err != nil || rate == 0 {
+			return err
+		}
+	}
+	return setToxic(p, name, "bandwidth", toxiproxy.Attributes{"rate": rate})
 }

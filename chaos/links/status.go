@@ -50,22 +50,13 @@ func linkState(l topology.Link, p *toxiproxy.Proxy) LinkState {
 	}
 	s := LinkState{Link: l, Health: Healthy}
 	s.Listen = p.Listen
-	for _, t := range p.ActiveToxics {
-		number := func(attribute string) float64 {
-			n, _ := t.Attributes[attribute].(float64)
-			return n
-		}
-		switch t.Name {
-		case upstreamLatencyToxic, downstreamLatencyToxic:
-			s.RTT += time.Duration(number("latency")) * time.Millisecond
-			s.Jitter += time.Duration(number("jitter")) * time.Millisecond
-		case upstreamBandwidthToxic:
-			s.UpstreamLimitKBps = int64(number("rate"))
-		case downstreamBandwidthToxic:
-			s.DownstreamLimitKBps = int64(number("rate"))
-		case upstreamBlackholeToxic, downstreamBlackholeToxic:
-			s.Health = Blackholed
-		}
+	for _, name := range []string{upstreamLatencyToxic, downstreamLatencyToxic} {
+		s.RTT += time.Duration(attributeOf(p, name, "latency")) * time.Millisecond
+		s.Jitter += time.Duration(attributeOf(p, name, "jitter")) * time.Millisecond
+	}
+	s.UpstreamLimitKBps, s.DownstreamLimitKBps = attributeOf(p, upstreamBandwidthToxic, "rate"), attributeOf(p, downstreamBandwidthToxic, "rate")
+	if hasToxic(p, upstreamBlackholeToxic) || hasToxic(p, downstreamBlackholeToxic) {
+		s.Health = Blackholed
 	}
 	if !p.Enabled {
 		s.Health = Refused

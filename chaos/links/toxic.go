@@ -1,9 +1,9 @@
 package links
 
 import (
-	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
 )
@@ -19,6 +19,13 @@ const (
 	downstreamBlackholeToxic = "blackhole_down"
 )
 
+// A toxic's toxicity is the share of the connections that it affects.
+const toxicOff, toxicOn = 0, 1
+
+// pauseAfterUpdate lets toxiproxy forget the closed connections that an update has made it write to. A further update
+// would wait forever for such a connection. Toxiproxy 2.13 needs no pause, but requires Go 1.27.
+const pauseAfterUpdate = 50 * time.Millisecond
+
 // The functions below keep p.ActiveToxics current.
 
 func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
@@ -26,36 +33,41 @@ func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attrib
 	if strings.HasSuffix(name, "_down") {
 		stream = "downstream"
 	}
-	added, err := p.AddToxic(name, kind, stream, 1, attributes)
+	added, err := p.AddToxic(name, kind, stream, toxicOn, attributes)
 	if err == nil {
 		p.ActiveToxics = append(p.ActiveToxics, *added)
 	}
 	return err
 }
 
-// setToxic gives p the named latency or bandwidth toxic. The numbers in attributes must be float64, as in toxiproxy's
-// responses. A changed toxic is removed and added again, because toxiproxy's update races with the connections that
-// read the toxic. An unchanged one is left alone, so that data in flight keeps its delay.
+// setToxic adds the named toxic, or updates it in place. Latency and bandwidth toxics are never removed: toxiproxy
+// flushes the data of a removed toxic, which takes 5 s for each chunk of a closed connection, and it can panic when a
+// toxic is added after such removals.
 func setToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
-	if i := slices.IndexFunc(p.ActiveToxics, named(name)); i >= 0 && maps.Equal(p.ActiveToxics[i].Attributes, attributes) {
-		return nil
+	if !hasToxic(p, name) {
+		return addToxic(p, name, kind, attributes)
 	}
-	if err := removeDelayingToxic(p, name); err != nil {
-		return err
-	}
-	return addToxic(p, name, kind, attributes)
+	return updateToxic(p, name, toxicOn, attributes)
 }
 
-// removeDelayingToxic removes a latency or bandwidth toxic. Toxiproxy flushes the delayed data, and blocks for 5 s on
-// each chunk of a closed connection. A disabled proxy may still have such connections, so it first gets toxics that
-// discard their data. These remain until the partition ends.
-func removeDelayingToxic(p *toxiproxy.Proxy, name string) error {
-	if hasToxic(p, name) && !p.Enabled {
-		if err := dropAllBytes(p); err != nil {
-			return err
-		}
+// updateToxic changes a toxic that p has. Attributes that are not given keep their values.
+func updateToxic(p *toxiproxy.Proxy, name string, toxicity float32, attributes toxiproxy.Attributes) error {
+	updated, err := p.UpdateToxic(name, toxicity, attributes)
+	if err == nil {
+		p.ActiveToxics[slices.IndexFunc(p.ActiveToxics, named(name))] = *updated
+		time.Sleep(pauseAfterUpdate)
 	}
-	return removeToxic(p, name)
+	return err
+}
+
+// attributeOf returns a numeric attribute of the named toxic, or 0 if that toxic is missing or switched off.
+func attributeOf(p *toxiproxy.Proxy, name, key string) int64 {
+	i := slices.IndexFunc(p.ActiveToxics, named(name))
+	if i < 0 || p.ActiveToxics[i].Toxicity == toxicOff {
+		return 0
+	}
+	number, _ := p.ActiveToxics[i].Attributes[key].(float64)
+	return int64(number)
 }
 
 func removeToxic(p *toxiproxy.Proxy, name string) error {
