@@ -96,6 +96,22 @@ func TestStable_WaitsForFormerLogs(t *testing.T) {
 	})
 }
 
+// A peer has lost its disks and has not noticed yet, so it reports its old log with a lower head. Another peer stores more
+// of that log, which may be concurrent with any tombstone (I7).
+func TestStable_WaitsForEntriesThatTheirAuthorHasLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu", "ap")
+		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
+		tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 5, eu: 3}))
+		holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
+		holder.Stored = crdt.Vector{us: 5, eu: 4}
+		tracker.ObserveReport(holder)
+		wantVector(t, "while the lost entry is missing, stable is", tracker.View().StableVector(), nil)
+		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 4}))
+		wantVector(t, "once it is applied, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
+	})
+}
+
 // The last entry of a removed region waits for a lost dependency, and may be concurrent with any tombstone (I7).
 func TestStable_WaitsForTheEntriesOfARemovedRegion(t *testing.T) {
 	tracker := track("us", 0)
