@@ -96,15 +96,23 @@ func (j *checker) isLedgerLost(log crdt.Origin) bool {
 
 // countCommittedEvents returns the number of events of class that all regions have committed to their own logs.
 func (j *checker) countCommittedEvents(ledgers history.LedgersByRegion, class workload.DataClass) (sum int64) {
+	forEachOwnRow(ledgers, func(log crdt.Origin, row region.LedgerRow) {
+		if !j.isLedgerLost(log) && row.Class == class.String() {
+			sum += row.Committed
+		}
+	})
+	return sum
+}
+
+// forEachOwnRow calls visit for each row in which a region counts the events of one of its own logs.
+func forEachOwnRow(ledgers history.LedgersByRegion, visit func(crdt.Origin, region.LedgerRow)) {
 	for name, rows := range ledgers {
 		for _, row := range rows {
-			log, own := logOfLedgerRow(row, name)
-			if own && !j.isLedgerLost(log) && row.Class == class.String() {
-				sum += row.Committed
+			if log, own := logOfLedgerRow(row, name); own {
+				visit(log, row)
 			}
 		}
 	}
-	return sum
 }
 
 // logOfLedgerRow returns the log that a ledger row describes, and whether that log belongs to the region called name.

@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region"
 )
 
 // LostWrite is an acknowledged write that was lost with the disks of the only region that stored it. X-Ack: local
@@ -34,29 +35,31 @@ func (j *checker) findLastSurvivingSeqs() crdt.Vector {
 }
 
 // inferLastSurvivingSeqs returns the last surviving entry of each log whose region lost its disks. Only a disk loss resets a
-// region's write counts (its ledger). A count below the number of surviving writes therefore reveals the loss.
+// region's write counts (its ledger). A count below the number of surviving writes of any class therefore reveals the
+// loss, and so does the lack of all counts of a log. Handles are left out, because their leader counts them.
 func (j *checker) inferLastSurvivingSeqs() crdt.Vector {
-	missing := map[crdt.Origin]int64{}
+	type classInLog struct {
+		log   crdt.Origin
+		class string
+	}
+	uncounted, hasCounts := map[classInLog]int64{}, map[crdt.Origin]bool{}
+	forEachOwnRow(j.header.InitialLedgers, func(log crdt.Origin, row region.LedgerRow) {
+		uncounted[classInLog{log, row.Class}] += row.Committed
+	})
+	forEachOwnRow(j.finalState.Ledgers, func(log crdt.Origin, row region.LedgerRow) {
+		uncounted[classInLog{log, row.Class}] -= row.Committed
+		hasCounts[log] = hasCounts[log] || row.Committed > 0
+	})
 	for _, o := range j.ops {
-		if o.succeeded() && o.Class == workload.Counter && o.mayHaveWritten() && o.servingLogHead.seq <= j.finalState.Vector[o.servingLogHead.origin] {
-			missing[o.servingLogHead.origin]++
+		head := o.servingLogHead
+		if o.isCertainlyInLog() && o.Class != workload.Handle && (head.seq <= j.finalState.Vector[head.origin] || !hasCounts[head.origin]) {
+			uncounted[classInLog{head.origin, o.Class.String()}]++
 		}
 	}
-	addLedgers := func(ledgers history.LedgersByRegion, sign int64) {
-		for name, rows := range ledgers {
-			for _, row := range rows {
-				if log, own := logOfLedgerRow(row, name); own && row.Class == workload.Counter.String() {
-					missing[log] += sign * row.Committed
-				}
-			}
-		}
-	}
-	addLedgers(j.header.InitialLedgers, 1)
-	addLedgers(j.finalState.Ledgers, -1)
 	lost := crdt.Vector{}
-	for log, n := range missing {
-		if n > 0 && log.Epoch < j.finalState.Epochs[log.Region] {
-			lost[log] = j.finalState.Vector[log]
+	for of, n := range uncounted {
+		if n > 0 && of.log.Epoch < j.finalState.Epochs[of.log.Region] {
+			lost[of.log] = j.finalState.Vector[of.log]
 		}
 	}
 	return lost

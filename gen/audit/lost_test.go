@@ -1,0 +1,42 @@
+package audit
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/history"
+)
+
+// Region us has acknowledged two writes of one class, and the second is gone. Only its ledger shows whether it has lost
+// its disks, which would permit that.
+func TestCheck_InfersDiskLossFromAnyClass(t *testing.T) {
+	const line = `{"i":%d,"session":1,"class":%q,"key":"a",%s,"start":%[1]d,"end":%[1]d,"outcome":"ok","by":"us","status":200,"answer":{"version_vector":"us=%[1]d"}}` + "\n"
+	us := crdt.Origin{Region: "us", Epoch: 1}
+	for class, write := range map[string]string{
+		"counter": `"op":"incr","arg":{"by":1}`,
+		"profile": `"op":"put","arg":{"name":"x"}`,
+		"prefs":   `"op":"patch","arg":{"theme":"x"}`,
+	} {
+		for name, c := range map[string]struct {
+			epoch         uint32
+			survivors     uint64
+			committed     int64
+			wantLostCount int
+		}{
+			"the ledger is empty":                {5, 1, 0, 1},
+			"the whole log is gone":              {5, 0, 0, 2},
+			"the ledger counts both writes":      {5, 1, 2, 0},
+			"the ledger counts the first write":  {5, 1, 1, 0},
+			"the region still writes to the log": {1, 1, 0, 0},
+		} {
+			j := read(t, fmt.Sprintf(line, 1, class, write)+fmt.Sprintf(line, 2, class, write), &FinalState{
+				Regions: []string{"us"}, Vector: crdt.Vector{us: c.survivors}, Epochs: map[string]uint32{"us": c.epoch},
+				Ledgers: history.LedgersByRegion{"us": {{Class: class, Origin: us.String(), Committed: c.committed}}},
+			})
+			if j.checkLostWrites(); len(j.lostWrites) != c.wantLostCount {
+				t.Errorf("%s, %s: %d writes count as lost with the disks, want %d", class, name, len(j.lostWrites), c.wantLostCount)
+			}
+		}
+	}
+}
