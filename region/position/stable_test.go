@@ -80,36 +80,25 @@ func TestStable_WaitsForThePeerToBeReady(t *testing.T) {
 	wantVector(t, "once eu is ready, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
 }
 
-// A peer was lost and has come back under a new epoch. What it wrote before, and another
-// peer holds, may be concurrent with anything: nothing is stable before it is applied.
-func TestStable_WaitsForFormerLogs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		tracker := track("us", 0, "eu", "ap")
-		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
-		tracker.ObserveReport(report(eu2, 0, crdt.Vector{us: 5, eu: 3}))
-		holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
-		holder.Stored = crdt.Vector{us: 5, eu: 4}
-		tracker.ObserveReport(holder)
-		wantVector(t, "stable is", tracker.View().StableVector(), nil)
-		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 4}))
-		wantVector(t, "stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
-	})
-}
-
-// A peer has lost its disks and has not noticed yet, so it reports its old log with a lower head. Another peer stores more
-// of that log, which may be concurrent with any tombstone (I7).
+// A peer has lost its disks, and another peer stores more of its log. Those entries may be concurrent with any tombstone
+// (I7), so nothing is stable before they are applied.
 func TestStable_WaitsForEntriesThatTheirAuthorHasLost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		tracker := track("us", 0, "eu", "ap")
-		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
-		tracker.ObserveReport(report(eu, 3, crdt.Vector{us: 5, eu: 3}))
-		holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
-		holder.Stored = crdt.Vector{us: 5, eu: 4}
-		tracker.ObserveReport(holder)
-		wantVector(t, "while the lost entry is missing, stable is", tracker.View().StableVector(), nil)
-		tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 4}))
-		wantVector(t, "once it is applied, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
-	})
+	for name, author := range map[string]struct {
+		log  crdt.Origin
+		head uint64
+	}{"the author has begun a new log": {eu2, 0}, "the author has not noticed the loss": {eu, 3}} {
+		synctest.Test(t, func(t *testing.T) {
+			tracker := track("us", 0, "eu", "ap")
+			tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 3}))
+			tracker.ObserveReport(report(author.log, author.head, crdt.Vector{us: 5, eu: 3}))
+			holder := report(ap, 0, crdt.Vector{us: 5, eu: 3})
+			holder.Stored = crdt.Vector{us: 5, eu: 4}
+			tracker.ObserveReport(holder)
+			wantVector(t, name+": while the lost entry is missing, stable is", tracker.View().StableVector(), nil)
+			tracker.RecordCommit(has(us, 5, crdt.Vector{eu: 4}))
+			wantVector(t, name+": once it is applied, stable is", tracker.View().StableVector(), crdt.Vector{us: 5, eu: 3})
+		})
+	}
 }
 
 // The last entry of a removed region waits for a lost dependency, and may be concurrent with any tombstone (I7).
