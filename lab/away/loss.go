@@ -45,6 +45,7 @@ func DataLossExperiment() experiment.Experiment {
 			&cli.StringSliceFlag{Name: "fault", Value: []string{faultKilled, faultDestroyed}, Usage: "what happens to a region: killed or destroyed; repeatable"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "operations per second on the routers"},
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
+			&cli.BoolFlag{Name: "delayed", Usage: "write only profiles and prefs, whose shipping may be delayed, in the first half of the rounds with destroyed disks"},
 			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(maxFaultDelay + maxDowntime)},
 		},
 		ShortRunFlags:        map[string]string{"rounds": "2", "rate": "300"},
@@ -157,13 +158,17 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *D
 
 // dataLossLoadConfigs returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
 // X-Ack: peer. Each direct load sends 50 writes per second to each region. With localOnly, the first load also goes
-// directly to the regions and has no handles, and the last has X-Ack: local.
+// directly to the regions and has no handles, and the last has X-Ack: local. With the flag -delayed, all three then have
+// only profiles and prefs.
 func dataLossLoadConfigs(w *experiment.World, fault string, localOnly bool) []gen.Config {
 	routers := w.NewLoadConfig("loss-"+fault, workload.MixWithHandles)
 	alone := w.NewLoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Targets, alone.Regions, alone.Workload.ReadPercent = gen.RegionEndpoints(w.Topology), nil, 0
 	alone.OpsPerSecond, alone.AckLevel = float64(50*len(alone.Targets)), ackLocal
 	if localOnly {
+		if w.Bool("delayed") {
+			alone.Workload.Mix = w.NewLoadConfig("", "profile=50,prefs=50").Workload.Mix
+		}
 		routers.Targets, routers.Workload.Mix = alone.Targets, alone.Workload.Mix
 		return []gen.Config{routers, alone, alone}
 	}

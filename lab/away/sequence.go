@@ -32,7 +32,10 @@ const (
 // prepareSequences creates the sequences of the round with index i, and their stocks in all regions.
 func (r *DataLossRound) prepareSequences(ctx context.Context, w *experiment.World, i int) error {
 	kinds := []WriteKind{{textClass, ackLocal}, {textClass, ackPeer}, {stockClass, ackLocal}, {stockClass, ackPeer}}
-	if r.LocalOnly {
+	switch {
+	case r.LocalOnly && w.Bool("delayed"):
+		kinds = nil
+	case r.LocalOnly:
 		kinds = kinds[:1]
 	}
 	for _, kind := range kinds {
