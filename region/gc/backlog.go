@@ -14,11 +14,14 @@ const (
 	longRound = time.Second
 	// estimateCostShare is the ratio of the time between two estimates to the time of one.
 	estimateCostShare = 50
+	// A job is overloaded for overloadDuration after a round that has left a backlog with a growth of overloadGrowth.
+	overloadGrowth, overloadDuration = 5000, time.Minute
 )
 
 // backlogMeter estimates the whole backlog of one job, of which a step sees only a page.
 type backlogMeter struct {
 	roundStart, nextEstimateAt time.Time
+	overloadedUntil            time.Time
 	changedRows                int // in this round
 	size                       int
 	collectable                schedule.Backlog
@@ -36,7 +39,9 @@ func (m *backlogMeter) update(ctx context.Context, job Job, stepStart time.Time,
 	}
 	if !p.HasMoreSteps {
 		if !isLong || m.changedRows < m.collectable.Size/4 { // What a whole round has left cannot be collected.
-			m.collectable, m.trend = schedule.Backlog{}, schedule.Trend{}
+			m.restartTrend(isBlocked)
+		} else if m.collectable.Growth >= overloadGrowth {
+			m.overloadedUntil = time.Now().Add(overloadDuration)
 		}
 		if !isLong && !isBlocked {
 			m.size = 0
@@ -50,6 +55,18 @@ func (m *backlogMeter) update(ctx context.Context, job Job, stepStart time.Time,
 		p.collectable.Size = p.Backlog
 	}
 	return m.collectable.Size > 0
+}
+
+// restartTrend is called when the job has caught up or is blocked. The next estimate then normally counts as no growth,
+// because many records may expire at once. An overloaded job, however, has caught up only because clients were slowed
+// down. What they write next is growth, or the writer would keep the backlog at that size.
+func (m *backlogMeter) restartTrend(isBlocked bool) {
+	m.collectable, m.trend = schedule.Backlog{}, schedule.Trend{}
+	if isBlocked {
+		m.overloadedUntil = time.Time{}
+	} else if time.Now().Before(m.overloadedUntil) {
+		m.trend.Observe(0)
+	}
 }
 
 // estimate keeps the previous figures if it fails.

@@ -37,3 +37,36 @@ func TestBacklog_IsWholeAndGrowsOnlyByWhatCanBeCollected(t *testing.T) {
 		})
 	}
 }
+
+// A job ends a long round with the second of two estimates, has one short round, and then finds 30,000 items.
+func TestBacklog_GrowsFromZeroWhileTheJobIsOverloaded(t *testing.T) {
+	for name, c := range map[string]struct {
+		estimates  [2]int
+		pause      time.Duration
+		shortRound Progress
+		wantGrowth int
+	}{
+		"it was overloaded":               {[2]int{10_000, 20_000}, time.Second, Progress{}, 30_000},
+		"it was overloaded long ago":      {[2]int{10_000, 20_000}, overloadDuration, Progress{}, 0},
+		"it was blocked since":            {[2]int{10_000, 20_000}, time.Second, Progress{Backlog: 500, WaitsFor: "region ap"}, 0},
+		"its backlog was shrinking":       {[2]int{20_000, 10_000}, time.Second, Progress{}, 0},
+		"its backlog was not collectable": {[2]int{100_000, 200_000}, time.Second, Progress{}, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var m backlogMeter
+			step := func(took time.Duration, estimate int, p Progress) schedule.Backlog {
+				begun := time.Now()
+				time.Sleep(took)
+				m.update(t.Context(), Job{Estimate: func(context.Context) (int, int, error) { return estimate, estimate, nil }}, begun, &p)
+				return p.collectable
+			}
+			step(2*longRound, c.estimates[0], Progress{HasMoreSteps: true, changedRows: 5000})
+			step(2*longRound, c.estimates[1], Progress{changedRows: 5000})
+			time.Sleep(c.pause)
+			step(time.Millisecond, 0, c.shortRound)
+			if got := step(2*longRound, 30_000, Progress{HasMoreSteps: true, changedRows: 5000}); got != (schedule.Backlog{Size: 30_000, Growth: c.wantGrowth}) {
+				t.Errorf("%s: the writer learns %+v, want a growth of %d", name, got, c.wantGrowth)
+			}
+		})
+	}
+}
