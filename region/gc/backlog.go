@@ -14,8 +14,10 @@ const (
 	longRound = time.Second
 	// estimateCostShare is the ratio of the time between two estimates to the time of one.
 	estimateCostShare = 50
-	// A job is overloaded for overloadDuration after a round that has left a backlog with a growth of overloadGrowth.
+	// A job is overloaded for overloadDuration after its backlog has risen to a growth of overloadGrowth.
 	overloadGrowth, overloadDuration = 5000, time.Minute
+	// maxBurst is the most garbage that clients are assumed to produce between a catch-up and the next estimate.
+	maxBurst = 50_000
 )
 
 // backlogMeter estimates the whole backlog of one job, of which a step sees only a page.
@@ -39,9 +41,7 @@ func (m *backlogMeter) update(ctx context.Context, job Job, stepStart time.Time,
 	}
 	if !p.HasMoreSteps {
 		if !isLong || m.changedRows < m.collectable.Size/4 { // What a whole round has left cannot be collected.
-			m.restartTrend(isBlocked)
-		} else if m.collectable.Growth >= overloadGrowth {
-			m.overloadedUntil = time.Now().Add(overloadDuration)
+			m.collectable, m.trend = schedule.Backlog{}, schedule.Trend{}
 		}
 		if !isLong && !isBlocked {
 			m.size = 0
@@ -57,27 +57,30 @@ func (m *backlogMeter) update(ctx context.Context, job Job, stepStart time.Time,
 	return m.collectable.Size > 0
 }
 
-// restartTrend is called when the job has caught up or is blocked. The next estimate then normally counts as no growth,
-// because many records may expire at once. An overloaded job, however, has caught up only because clients were slowed
-// down. What they write next is growth, or the writer would keep the backlog at that size.
-func (m *backlogMeter) restartTrend(isBlocked bool) {
-	m.collectable, m.trend = schedule.Backlog{}, schedule.Trend{}
-	if isBlocked {
-		m.overloadedUntil = time.Time{}
-	} else if time.Now().Before(m.overloadedUntil) {
-		m.trend.Observe(0)
-	}
-}
-
 // estimate keeps the previous figures if it fails.
 func (m *backlogMeter) estimate(ctx context.Context, job Job) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	begun := time.Now()
 	if all, collectable, err := job.Estimate(ctx); err == nil {
-		m.size, m.collectable = all, m.trend.Observe(collectable)
+		m.size = all
+		m.observe(collectable)
 	}
 	m.nextEstimateAt = time.Now().Add(min(max(longRound, estimateCostShare*time.Since(begun)), lowPriorityJobInterval))
+}
+
+// observe records an estimate of the collectable backlog. The first one after a catch-up is normally no growth, because
+// many records may expire at once. An overloaded job, however, has caught up only because clients were slowed down. Their
+// next burst must count as growth, or the writer would keep the backlog at that size.
+func (m *backlogMeter) observe(size int) {
+	previous := m.collectable.Size
+	if previous == 0 && size <= maxBurst && time.Now().Before(m.overloadedUntil) {
+		m.trend.Observe(0)
+	}
+	m.collectable = m.trend.Observe(size)
+	if previous > 0 && size > previous && m.collectable.Growth >= overloadGrowth {
+		m.overloadedUntil = time.Now().Add(overloadDuration)
+	}
 }
 
 // estimator returns a Job.Estimate for garbage that can be collected once every region has applied it.

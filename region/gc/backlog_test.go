@@ -38,19 +38,20 @@ func TestBacklog_IsWholeAndGrowsOnlyByWhatCanBeCollected(t *testing.T) {
 	}
 }
 
-// A job ends a long round with the second of two estimates, has one short round, and then finds 30,000 items.
+// Each series has the estimates of a long round. The job catches up after each, and then rests for 25 s.
 func TestBacklog_GrowsFromZeroWhileTheJobIsOverloaded(t *testing.T) {
+	overload, drain := []int{10_000, 20_000}, []int{30_000, 20_000, 10_000}
 	for name, c := range map[string]struct {
-		estimates  [2]int
-		pause      time.Duration
-		shortRound Progress
-		wantGrowth int
+		series     [][]int
+		wantGrowth int // after the last estimate
 	}{
-		"it was overloaded":               {[2]int{10_000, 20_000}, time.Second, Progress{}, 30_000},
-		"it was overloaded long ago":      {[2]int{10_000, 20_000}, overloadDuration, Progress{}, 0},
-		"it was blocked since":            {[2]int{10_000, 20_000}, time.Second, Progress{Backlog: 500, WaitsFor: "region ap"}, 0},
-		"its backlog was shrinking":       {[2]int{20_000, 10_000}, time.Second, Progress{}, 0},
-		"its backlog was not collectable": {[2]int{100_000, 200_000}, time.Second, Progress{}, 0},
+		"a burst after an overload":                {[][]int{overload, {30_000}}, 30_000},
+		"a burst without an overload":              {[][]int{drain, {30_000}}, 0},
+		"a burst after a slight growth":            {[][]int{{10_000, 12_000}, {30_000}}, 0},
+		"a mass expiry after an overload":          {[][]int{overload, {1_000_000}}, 0},
+		"bursts that shrink do not prolong it":     {[][]int{overload, drain, drain, {30_000}}, 0},
+		"bursts that grow prolong it":              {[][]int{overload, overload, overload, {30_000}}, 30_000},
+		"a mass expiry that has shrunk to a burst": {[][]int{overload, {100_000, 30_000}}, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var m backlogMeter
@@ -60,12 +61,17 @@ func TestBacklog_GrowsFromZeroWhileTheJobIsOverloaded(t *testing.T) {
 				m.update(t.Context(), Job{Estimate: func(context.Context) (int, int, error) { return estimate, estimate, nil }}, begun, &p)
 				return p.collectable
 			}
-			step(2*longRound, c.estimates[0], Progress{HasMoreSteps: true, changedRows: 5000})
-			step(2*longRound, c.estimates[1], Progress{changedRows: 5000})
-			time.Sleep(c.pause)
-			step(time.Millisecond, 0, c.shortRound)
-			if got := step(2*longRound, 30_000, Progress{HasMoreSteps: true, changedRows: 5000}); got != (schedule.Backlog{Size: 30_000, Growth: c.wantGrowth}) {
-				t.Errorf("%s: the writer learns %+v, want a growth of %d", name, got, c.wantGrowth)
+			var last schedule.Backlog
+			for _, estimates := range c.series {
+				for _, size := range estimates {
+					last = step(longRound+time.Millisecond, size, Progress{HasMoreSteps: true, changedRows: size})
+				}
+				step(0, 0, Progress{}) // This ends the long round.
+				step(0, 0, Progress{})
+				time.Sleep(25 * time.Second)
+			}
+			if last.Growth != c.wantGrowth {
+				t.Errorf("%s: the writer learns %+v, want a growth of %d", name, last, c.wantGrowth)
 			}
 		})
 	}
