@@ -36,23 +36,27 @@ func (j *checker) findLastSurvivingSeqs() crdt.Vector {
 
 // inferLastSurvivingSeqs returns the last surviving entry of each log whose region lost its disks. Only a disk loss resets a
 // region's write counts (its ledger). A count below the number of surviving writes of any class therefore reveals the
-// loss, and so does the lack of all counts of a log. Handles are left out, because their leader counts them.
+// loss, and so does a write that is older than all counts of its region. Handles are left out, because their leader counts them.
 func (j *checker) inferLastSurvivingSeqs() crdt.Vector {
 	type classInLog struct {
 		log   crdt.Origin
 		class string
 	}
-	uncounted, hasCounts := map[classInLog]int64{}, map[crdt.Origin]bool{}
+	uncounted, firstCountedEpoch := map[classInLog]int64{}, map[string]uint32{}
 	forEachOwnRow(j.header.InitialLedgers, func(log crdt.Origin, row region.LedgerRow) {
 		uncounted[classInLog{log, row.Class}] += row.Committed
 	})
 	forEachOwnRow(j.finalState.Ledgers, func(log crdt.Origin, row region.LedgerRow) {
 		uncounted[classInLog{log, row.Class}] -= row.Committed
-		hasCounts[log] = hasCounts[log] || row.Committed > 0
+		if first, found := firstCountedEpoch[log.Region]; row.Committed > 0 && (!found || log.Epoch < first) {
+			firstCountedEpoch[log.Region] = log.Epoch
+		}
 	})
 	for _, o := range j.ops {
 		head := o.servingLogHead
-		if o.isCertainlyInLog() && o.Class != workload.Handle && (head.seq <= j.finalState.Vector[head.origin] || !hasCounts[head.origin]) {
+		first, found := firstCountedEpoch[head.origin.Region]
+		predatesLedger := !found || head.origin.Epoch < first
+		if o.isCertainlyInLog() && o.Class != workload.Handle && (head.seq <= j.finalState.Vector[head.origin] || predatesLedger) {
 			uncounted[classInLog{head.origin, o.Class.String()}]++
 		}
 	}

@@ -40,3 +40,15 @@ func TestCheck_InfersDiskLossFromAnyClass(t *testing.T) {
 		}
 	}
 }
+
+// A region that still counts the writes of an earlier log has its disks, and may not lose a later log.
+func TestCheck_InfersNoDiskLossWhileEarlierCountsRemain(t *testing.T) {
+	const line = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"version_vector":"us=1,us=3.1"}}`
+	j := read(t, line, &FinalState{
+		Regions: []string{"us"}, Vector: crdt.Vector{{Region: "us", Epoch: 1}: 1}, Epochs: map[string]uint32{"us": 5},
+		Ledgers: history.LedgersByRegion{"us": {{Class: "counter", Origin: "us", Committed: 1}}},
+	})
+	if written := j.ops[0].servingLogHead.origin; written.Epoch != 3 || len(j.lastSurvivingSeqs) > 0 {
+		t.Errorf("after a write to %v, the logs %v count as lost", written, j.lastSurvivingSeqs)
+	}
+}
