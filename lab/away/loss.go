@@ -92,6 +92,8 @@ func validateLossFlags(l *experiment.Lab) error {
 		return fmt.Errorf("rate: %v operations per second: want more than 0", l.Float("rate"))
 	case region != "" && !slices.Contains(names, region):
 		return fmt.Errorf("unknown region %q: the regions are %s", region, strings.Join(names, ", "))
+	case l.Bool("delayed") && (l.Int("rounds") < 2 || !slices.Contains(l.StringSlice("fault"), faultDestroyed)):
+		return fmt.Errorf("-delayed needs the fault %s and at least two rounds", faultDestroyed)
 	case len(names) < 2:
 		return errors.New("it needs at least two regions")
 	}
@@ -104,6 +106,8 @@ type DataLossResult struct {
 	Rounds       []DataLossRound                `json:"rounds"`
 	AckedWrites  map[WriteKind]AckedWriteStats  `json:"own_acks"` // writes that the failed regions acknowledged before their faults
 	HistoryCheck *experiment.HistoryCheckResult `json:"told"`
+
+	hasDelayedLoad bool // true if the local-only rounds have only profiles and prefs
 
 	CasesWithoutPeerAckedWrite int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
 }
@@ -124,7 +128,7 @@ type DataLossRound struct {
 }
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *DataLossResult, err error) {
-	f = &DataLossResult{Fault: fault, Rounds: make([]DataLossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}}
+	f = &DataLossResult{Fault: fault, Rounds: make([]DataLossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}, hasDelayedLoad: w.Bool("delayed")}
 	regions := w.Topology.RegionNames()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}

@@ -25,6 +25,8 @@ Its counters, sets and texts are never delayed, and take earlier entries with th
 The links stay up. Bytes that the region has written to a socket still arrive, including those that toxiproxy is delaying, as packets on a real link would.
 A failure that also drops those bytes loses up to a link's one-way delay more. A region that is cut off first loses all writes since the cut.`
 
+const delayedLoadMethod = "\n\nThis run has the flag -delayed, so its local-only load has no counters, sets or texts."
+
 func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	r := &report.Record{Title: "Writes lost when a region is killed or destroyed", Description: lossMethod, RawData: findings}
 	classes := report.Table{
@@ -43,6 +45,9 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	for _, f := range findings {
 		for i, x := range f.Rounds {
 			rounds.Add(f.Fault, i+1, x.Region, formatSeconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.AckedWrites.Lost, fmt.Sprintf("%.1f", x.AckedWrites.oldestLostMillis()), x.LogComparison.Missing)
+		}
+		if f.hasDelayedLoad {
+			r.Description = lossMethod + delayedLoadMethod
 		}
 		f.addLoadRows(&classes, &spread, "local-only", true)
 		f.addLoadRows(&classes, &spread, "mixed", false)
