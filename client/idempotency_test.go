@@ -1,10 +1,10 @@
 package client_test
 
 import (
+	"encoding/binary"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/client"
 )
@@ -26,10 +26,10 @@ func TestClient_IdempotencyKeysAreUniqueAndBeginWithTheTime(t *testing.T) {
 	distinct := map[string]bool{}
 	for _, key := range region.asked() {
 		id, err := uuid.Parse(key)
-		if err != nil || id.Version() != 7 || id.Variant() != uuid.RFC4122 {
+		if version, variant := id[6]>>4, id[8]>>6; err != nil || version != 7 || variant != 0b10 {
 			t.Fatalf("the key %q is not a UUIDv7: %v", key, err)
 		}
-		if at := time.Unix(id.Time().UnixTime()); at.Before(begun) || at.After(time.Now()) {
+		if at := time.UnixMilli(int64(binary.BigEndian.Uint64(id[:]) >> 16)); at.Before(begun) || at.After(time.Now()) {
 			t.Errorf("the key %s has the time %v, want one since %v", key, at, begun)
 		}
 		distinct[key] = true

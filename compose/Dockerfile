@@ -1,5 +1,5 @@
 # An image with only Pangea's executables: no shell, and a non-root user.
-FROM golang:1.26.8 AS build
+FROM golang:1.27.5 AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \

@@ -5,7 +5,7 @@ services:
   # each: links-us is where us dials, and nothing listens there that another region dials.
   toxiproxy:
     extends: {file: base.yaml, service: part}
-    image: ghcr.io/shopify/toxiproxy:2.12.0
+    image: ghcr.io/shopify/toxiproxy:2.13.0
     user: "65532:65532"
     networks:
       shared:

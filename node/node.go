@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"sync/atomic"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/oklog/run"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
@@ -75,7 +75,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	}
 	cfg.Logger = trace.NewRateLimitedLogger(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
-	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
+	n := &Node{cfg: cfg, localRegion: self.WithListenAddresses(), startedAt: time.Now(), instanceID: uuid.New().String(), clock: newClock(cfg), registry: prometheus.NewRegistry(), peerLoadLock: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.watchdog = watchdog.New(cfg.LoopStuckAfter)
 	liveHeap := collectors.GoRuntimeMetricsRule{Matcher: regexp.MustCompile("^/gc/heap/live:bytes$")}

@@ -6,8 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/internal/recordpath"
 	"github.com/pangea-db/pangea/internal/request"
@@ -33,7 +32,11 @@ func (f *proxyRequest) checkPathKeyResidency() bool {
 		return true
 	}
 	path := f.parsedPath()
-	mayBeKey := f.route.Keys == contract.InSubject && uuid.Validate(path.EscapedKey) != nil // sent in place of an erasure's ID
+	mayBeKey := false
+	if f.route.Keys == contract.InSubject {
+		_, err := uuid.Parse(path.EscapedKey)
+		mayBeKey = err != nil // sent in place of an erasure's ID
+	}
 	key, err := path.Key()
 	if f.route.Keys != contract.InPath && !mayBeKey {
 		key, err = "", nil

@@ -323,8 +323,8 @@ func TestUpstream_PausesAfterAHandshake(t *testing.T) {
 				after time.Duration
 				taken int
 			}{{pause - 1, 1}, {1, 0}} {
-				time.Sleep(step.after)
-				if synctest.Wait(); len(u.dialSlots) != step.taken {
+				synctest.Sleep(step.after)
+				if len(u.dialSlots) != step.taken {
 					t.Errorf("after a handshake of %v: %d places are taken, want %d", took, len(u.dialSlots), step.taken)
 				}
 			}

@@ -2,12 +2,11 @@ package importer
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"slices"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/cli/importer/input"
 	"github.com/pangea-db/pangea/cli/program"

@@ -14,7 +14,7 @@ import (
 
 // The programs of releases are names of pangea, and say so.
 func TestCalled_IsWhatItsNameSays(t *testing.T) {
-	for _, name := range strings.Fields("region router gen chaos lab toxiproxy-server pangea") {
+	for name := range strings.FieldsSeq("region router gen chaos lab toxiproxy-server pangea") {
 		if got := commandForExecutableName(name).Name; got != name {
 			t.Errorf("called %s it is %s", name, got)
 		}
@@ -99,7 +99,7 @@ func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
 }
 
 func TestPangea_Completes(t *testing.T) {
-	for _, shell := range strings.Fields("bash zsh fish") {
+	for shell := range strings.FieldsSeq("bash zsh fish") {
 		var stdout, stderr strings.Builder
 		if code := program.Run(rootCommand(), []string{"pangea", "completion", shell}, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), "pangea") {
 			t.Errorf("completion %s: exit code %d: %s%s", shell, code, stdout.String(), stderr.String())

@@ -3,6 +3,7 @@ package audit
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 )
 
 func indexProfilePut(all *writeIndex, o *operation) {
@@ -47,8 +48,8 @@ func jsonObjectFields(object json.RawMessage) map[string]json.RawMessage {
 // know their timestamps.
 func (c *valueHistory) checkRegister(v observedValue) *mismatch {
 	var wrong *mismatch
-	for i := len(c.writes) - 1; i >= 0; i-- { // the matching write is usually a recent one
-		w := c.writes[i]
+	for _, w := range slices.Backward(c.writes) { // the matching write is usually a recent one
+
 		if w.setsValue != v.present || v.present && w.value != v.value || !w.setsValue && !c.removalMayHaveEffect(w) {
 			continue
 		}

@@ -41,8 +41,8 @@ func (c *valueHistory) checkAddWins(v observedValue) *mismatch {
 
 func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 	var wrong *mismatch
-	for i := len(c.writes) - 1; i >= 0; i-- {
-		add := c.writes[i]
+	for _, add := range slices.Backward(c.writes) {
+
 		switch {
 		case !add.setsValue:
 			continue

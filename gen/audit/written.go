@@ -144,7 +144,7 @@ func (sc *checkerInput) addOperation(words []string, response string) error {
 // parseBatchLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
 // such as "[tags handle]".
 func parseBatchLines(kind workload.OpKind, text string) (lines []workload.BatchLine) {
-	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
+	for word := range strings.FieldsSeq(strings.Trim(text, "[]")) {
 		op, arg, _ := strings.Cut(word, ":")
 		l := workload.BatchLine{Op: strings.TrimSuffix(op, "/if"), Key: "a"}
 		if l.Op != op {

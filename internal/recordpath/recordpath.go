@@ -42,8 +42,8 @@ func Parse(method, path string) Path {
 	case !isClass, others != "" && slices.Contains(verbs[:], others):
 		return Path{Route{root, 3, others}, first}
 	case method == http.MethodPost:
-		last := strings.LastIndexByte(rest, '/')
-		return Path{Route{root, 3, rest[last+1:]}, rest[:last]}
+		key, action, _ := strings.CutLast(rest, "/")
+		return Path{Route{root, 3, action}, key}
 	}
 	return Path{Route{Root: root, Parts: 2}, rest}
 }

@@ -37,14 +37,14 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 		if len(p.regionsLosingDisks()) > 1 {
 			t.Errorf("seed %d: %v lose their disks: nothing is promised then", seed, p.regionsLosingDisks())
 		}
-		for _, flag := range strings.Fields(p.load.String()) {
+		for flag := range strings.FieldsSeq(p.load.String()) {
 			kinds[flag]++
 		}
 		for _, s := range p.steps {
 			kinds[faultKind(s.command)]++
 		}
 	}
-	for _, kind := range strings.Split("partition,latency,bandwidth,skew,stall,restore,destroy,harm,fill,swap,kill witness,pause witness,world add,world remove,world replace,world recover,-alone,-pin,-away", ",") {
+	for kind := range strings.SplitSeq("partition,latency,bandwidth,skew,stall,restore,destroy,harm,fill,swap,kill witness,pause witness,world add,world remove,world replace,world recover,-alone,-pin,-away", ",") {
 		if kinds[kind] < 30 {
 			t.Errorf("%d faults of kind %s in 500 plans", kinds[kind], kind)
 		}

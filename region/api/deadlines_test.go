@@ -22,13 +22,11 @@ func TestDeadlines(t *testing.T) {
 		if next == first || other == first {
 			t.Error("got the same context for another deadline")
 		}
-		time.Sleep(3*time.Second - 2*time.Nanosecond)
-		synctest.Wait()
+		synctest.Sleep(3*time.Second - 2*time.Nanosecond)
 		if first.Err() != nil {
 			t.Error("it ended before what the last one was promised")
 		}
-		time.Sleep(time.Nanosecond)
-		synctest.Wait()
+		synctest.Sleep(time.Nanosecond)
 		if first.Err() != context.DeadlineExceeded || next.Err() != nil {
 			t.Errorf("got %v and %v, want the end of the first one only", first.Err(), next.Err())
 		}

@@ -4,8 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/contract"
@@ -22,7 +21,7 @@ func (c *httpCall) startErasure() error {
 	if err != nil {
 		return err
 	}
-	c.key = uuid.NewString()
+	c.key = uuid.New().String()
 	result, err := c.commit(&region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.StageDeleting, Subject: subject, Matched: c.countErasureMatches(subject)}})
 	if errors.Is(err, service.ErrNotAcknowledged) && !errors.Is(err, service.ErrMayBeLost) {
 		p := c.asProblem(err)

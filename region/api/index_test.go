@@ -69,7 +69,7 @@ func TestIndex_Queries(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", query, got, want)
 		}
 	}
-	for _, query := range strings.Fields("next=a limit=1&limit=1 limit=0 limit=1001 order=up count=some after=a eq=%zz eq=%ff eq=DE&from=x eq=a&eq=1&eq=1") {
+	for query := range strings.FieldsSeq("next=a limit=1&limit=1 limit=0 limit=1001 order=up count=some after=a eq=%zz eq=%ff eq=DE&from=x eq=a&eq=1&eq=1") {
 		responds(t, base, "GET /index/users?"+query, "", 400, "[country, n:number]")
 	}
 	w.OK(t, "us", "POST", "/tags/s/add", `{"tag":"t"}`)

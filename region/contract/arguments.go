@@ -2,11 +2,10 @@ package contract
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"math"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"

@@ -2,12 +2,11 @@ package contract
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"iter"
 	"math"
 	"slices"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // compactJSON validates src as a single JSON value without duplicate members or invalid UTF-8, and returns it in scratch

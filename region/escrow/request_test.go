@@ -55,8 +55,8 @@ func TestSell_OnlyTakesThatMayGetUnitsWait(t *testing.T) {
 			}
 			r.mu.Unlock()
 			takes.Wait()
-			time.Sleep(2 * transferTimeout)
-			if synctest.Wait(); len(r.queues) > 0 || r.numPendingTransfers > 0 {
+			synctest.Sleep(2 * transferTimeout)
+			if len(r.queues) > 0 || r.numPendingTransfers > 0 {
 				t.Errorf("%d queues and %d requests are left", len(r.queues), r.numPendingTransfers)
 			}
 		})

@@ -1,11 +1,10 @@
 package feed
 
 import (
+	"encoding/json/jsontext"
 	"io"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/crdt"
 )

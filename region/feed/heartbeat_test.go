@@ -21,8 +21,7 @@ func TestHeartbeats_OfWatchersThatConnectTogetherAreSpread(t *testing.T) {
 			readers = append(readers, s.watch(""))
 		}
 		for step, before := 1, 0; step <= 2*steps; step++ {
-			time.Sleep(s.cfg.HeartbeatInterval / steps)
-			synctest.Wait()
+			synctest.Sleep(s.cfg.HeartbeatInterval / steps)
 			total := 0
 			for _, r := range readers {
 				n := r.heartbeatCount()

@@ -3,10 +3,9 @@ package index
 import (
 	"crypto/sha256"
 	"encoding/binary"
+	"encoding/json/jsontext"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Entry is the place of a record, or of one tag of a set, in an index. The zero Entry means that there is none.

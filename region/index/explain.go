@@ -1,10 +1,9 @@
 package index
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/region"
 )

@@ -3,12 +3,11 @@ package index
 import (
 	"bytes"
 	"cmp"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // These are the types of fields, as topology.yaml spells them.
@@ -29,8 +28,8 @@ func parseFields(by []string) (fields []Field, err error) {
 	}
 	for _, spelled := range by {
 		name, kind := spelled, textType
-		if colon := strings.LastIndexByte(spelled, ':'); colon >= 0 {
-			name, kind = spelled[:colon], strings.TrimSpace(spelled[colon+1:])
+		if before, after, found := strings.CutLast(spelled, ":"); found {
+			name, kind = before, strings.TrimSpace(after)
 		}
 		switch {
 		case kind != textType && kind != numberType && kind != boolType:

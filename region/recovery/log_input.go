@@ -2,8 +2,7 @@ package recovery
 
 import (
 	"fmt"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/region"
 )

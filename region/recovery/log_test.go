@@ -6,8 +6,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/recovery"
@@ -48,7 +47,7 @@ func logInputs() (all []recovery.LogInput) {
 			if in.Event == recovery.Tick || in.Event == recovery.WriteWaiting || bits < 1<<5 && in.Event != recovery.EpochBegun {
 				all = append(all, in)
 			}
-			in.LastWriterSession = uuid.Nil
+			in.LastWriterSession = uuid.Nil()
 		}
 	}
 	return all

@@ -3,8 +3,7 @@ package recovery_test
 import (
 	"fmt"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/region/recovery"
 )

@@ -66,10 +66,10 @@ func listPartitions(ctx context.Context, q querier, table string) ([]logPartitio
 	}
 	var parts []logPartition
 	for _, name := range names {
-		at := strings.LastIndexByte(name, '_')
-		first, err := strconv.ParseUint(name[at+1:], 10, 63)
+		parent, seq, _ := strings.CutLast(name, "_")
+		first, err := strconv.ParseUint(seq, 10, 63)
 		if strings.HasPrefix(name, "entry_") && err == nil {
-			parts = append(parts, logPartition{name[:at], name, first})
+			parts = append(parts, logPartition{parent, name, first})
 		}
 	}
 	slices.SortFunc(parts, func(a, b logPartition) int {

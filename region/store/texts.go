@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+	"uuid"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"

@@ -6,8 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 )
 
 // lockDir locks dir for this process until the returned file is closed. nats-server does not detect a second server in
@@ -34,10 +33,12 @@ func lockDir(dir string) (*os.File, error) {
 // on a full disk, the directory counts as a new one at the next start too.
 func directoryID(dir string) string {
 	file := filepath.Join(dir, "id")
-	if id, err := os.ReadFile(file); err == nil && uuid.Validate(string(id)) == nil {
-		return string(id)
+	if saved, err := os.ReadFile(file); err == nil {
+		if _, err := uuid.Parse(string(saved)); err == nil {
+			return string(saved)
+		}
 	}
-	id := uuid.NewString()
+	id := uuid.New().String()
 	if f, err := os.OpenFile(file, os.O_CREATE|os.O_WRONLY|os.O_TRUNC|os.O_SYNC, 0o600); err == nil {
 		_, _ = f.WriteString(id)
 		_ = f.Close()

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"log/slog"
 	"time"
+	"uuid"
 
-	"github.com/google/uuid"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -42,7 +42,7 @@ type Voter struct {
 
 // NewVoter returns a voter without connections. Call ApplyTopology to connect it to the regions.
 func NewVoter(p Dependencies) *Voter {
-	process := uuid.NewString()
+	process := uuid.New().String()
 	v := &Voter{deps: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]PeerConnection{}}
 	v.election = election.New(election.Config{Region: region.Witness, ProcessID: process, Logger: p.Logger}, p.Store, v.tracker)
 	return v

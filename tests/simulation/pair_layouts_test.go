@@ -8,8 +8,7 @@ import (
 	"slices"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"

@@ -9,8 +9,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/node"

@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/node"

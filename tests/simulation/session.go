@@ -6,8 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
