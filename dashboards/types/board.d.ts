@@ -1,7 +1,7 @@
 // The type of a Grafana board. It is derived from Grafana's published types, with two changes: enums become strings, as
 // in JSON, and the options of each panel type are specified.
 import type { AnnotationQuery, Dashboard, GraphFieldConfig, OptionsWithLegend, OptionsWithTooltip, Panel } from '@grafana/schema'
-import type { FieldConfig as TimelineFieldConfig, Options as TimelineOptions } from './node_modules/@grafana/schema/dist/esm/raw/composable/statetimeline/panelcfg/x/StateTimelinePanelCfg_types.gen'
+import type { FieldConfig as TimelineFieldConfig, Options as TimelineOptions } from '@grafana/schema/dist/esm/raw/composable/statetimeline/panelcfg/x/StateTimelinePanelCfg_types.gen'
 
 type Plain<T> = T extends string ? `${T}` : T extends object ? { [K in keyof T]: Plain<T[K]> } : T
 

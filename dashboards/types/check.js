@@ -1,32 +1,20 @@
 // Type-checks each board as a value of the type Board. Grafana would silently ignore an unknown property or value.
-import { readdirSync, readFileSync } from 'node:fs'
-import path from 'node:path'
-import { fileURLToPath } from 'node:url'
-import ts from 'typescript'
+import { spawnSync } from 'node:child_process'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 
-const here = path.dirname(fileURLToPath(import.meta.url))
-const folder = path.join(here, '..', 'grafana')
-const sources = new Map(readdirSync(folder).filter((name) => name.endsWith('.json')).map((name) => [
-  path.join(here, `${name}.ts`),
-  `import type { Board } from './board'\nexport const board: Board =\n${readFileSync(path.join(folder, name), 'utf8')}`,
-]))
+process.chdir(import.meta.dirname)
+rmSync('built', { recursive: true, force: true })
+mkdirSync('built')
 
-const options = {
-  strict: true, noEmit: true, skipLibCheck: true, types: [],
-  target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.ESNext, moduleResolution: ts.ModuleResolutionKind.Bundler,
-}
-const host = ts.createCompilerHost(options)
-const { fileExists, readFile, getSourceFile } = host
-host.fileExists = (name) => sources.has(name) || fileExists(name)
-host.readFile = (name) => sources.get(name) ?? readFile(name)
-host.getSourceFile = (name, ...rest) =>
-  sources.has(name) ? ts.createSourceFile(name, sources.get(name), options.target) : getSourceFile(name, ...rest)
+// The declaration shares the board's first line, so that an error has the line number of the JSON file.
+const sources = readdirSync('../grafana').filter((name) => name.endsWith('.json')).map((name) => {
+  const source = `built/${name}.ts`
+  writeFileSync(source, `export const board: import('../board').Board = ${readFileSync(`../grafana/${name}`, 'utf8')}`)
+  return source
+})
 
-const problems = ts.getPreEmitDiagnostics(ts.createProgram([...sources.keys()], options, host))
-for (const p of problems) {
-  // The board begins in the third line of its source.
-  const at = p.file ? `${path.basename(p.file.fileName, '.ts')}:${p.file.getLineAndCharacterOfPosition(p.start).line - 1}: ` : ''
-  console.error(at + ts.flattenDiagnosticMessageText(p.messageText, '\n'))
-}
-if (sources.size === 0 || problems.length > 0) process.exit(1)
-console.log(`${sources.size} boards are such as Grafana's types have them`)
+const options = ['--strict', '--noEmit', '--skipLibCheck', '--module', 'preserve']
+const { status, error } = spawnSync('node_modules/.bin/tsc', [...options, ...sources], { stdio: 'inherit' })
+if (error) throw error
+if (sources.length === 0 || status !== 0) process.exit(1)
+console.log(`${sources.length} boards match Grafana's types`)

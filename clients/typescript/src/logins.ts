@@ -26,7 +26,7 @@ export class Logins {
 
   constructor(source: Client | (() => Session)) {
     this.#source = source;
-    // Before Node 24 this slows all promises of the process, so the middleware does not start it by itself.
+    // The middleware passes each log-in cookie through this storage, if it exists.
     if (typeof source !== "function") this.#context.world.loginCookies ??= new AsyncLocalStorage<{ value: string }>();
   }
 

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { after, describe, test } from "node:test";
 import { Batch, Client, isProblem, UnavailableError } from "@pangea-db/client";
 import { startSandbox } from "@pangea-db/client/testing";
-import { collect } from "./collect.js";
 
 const sandbox = await startSandbox({ indexes: { top: { class: "counter", prefix: "likes:" } } });
 const client = new Client({ addresses: [sandbox.address], timeout: 60_000 });
@@ -41,13 +40,13 @@ describe("a session", () => {
       { class: "profile", key: "absent" },
     ]);
     assert.deepEqual([a?.value, absent], [big, undefined]);
-    const listed = await collect(s.list("counter", { prefix: "likes:", pageSize: 1 }));
+    const listed = await Array.fromAsync(s.list("counter", { prefix: "likes:", pageSize: 1 }));
     assert.deepEqual(
       listed.map(({ value }) => value),
       [big, -big, 3n],
     );
     const page = await s.queryPage("top", { class: "counter", limit: 1 });
-    const rest = await collect(s.query("top", { class: "counter", after: page.next }));
+    const rest = await Array.fromAsync(s.query("top", { class: "counter", after: page.next }));
     assert.deepEqual(
       [...page.items, ...rest].map(({ value }) => value),
       [-big, 3n, big],
@@ -114,7 +113,7 @@ describe("a session", () => {
     const aborted = s.watch({ prefixes: ["quiet"], signal: controller.signal });
     const closed = other.session().watch({ prefixes: ["quiet"] });
     for (const feed of [aborted, closed]) assert.equal((await feed.next()).value?.start, true);
-    const rest = Promise.all([collect(aborted), collect(closed)]);
+    const rest = Promise.all([Array.fromAsync(aborted), Array.fromAsync(closed)]);
     controller.abort();
     other.close();
     assert.deepEqual(await rest, [[], []]);

@@ -12,7 +12,6 @@ import type {
   Session,
   Stock,
 } from "@pangea-db/client";
-import { collect } from "./collect.js";
 
 type Strings =
   | "call"
@@ -131,12 +130,12 @@ function run(call: Call): unknown {
     update: () => s.update<unknown[]>(c.key, (list) => [...(list ?? []), c.append], optionsOf(c)),
     read: async () => (await s.read(c.records, c)).map((item, i) => valueOf(c.records[i]!.class, item?.value)),
     list: async () =>
-      (await collect(s.list(c.class, c))).map(({ key, value }) => ({ key, value: valueOf(c.class, value) })),
-    query: async () => (await collect(s.query(c.index, query))).map(({ key }) => key),
+      (await Array.fromAsync(s.list(c.class, c))).map(({ key, value }) => ({ key, value: valueOf(c.class, value) })),
+    query: async () => (await Array.fromAsync(s.query(c.index, query))).map(({ key }) => key),
     count: () => s.count(c.index, query),
     batch: () => commit(s, "batch", c),
     atomic: () => commit(s, "atomic", c),
-    conflicts: async () => (await collect(s.conflicts(c))).map(({ lost }) => lost.value),
+    conflicts: async () => (await Array.fromAsync(s.conflicts(c))).map(({ lost }) => lost.value),
     preview_erasure: () => client.previewErasure(c),
     erase: () => client.erase(c),
     erasure: () => client.erasure(c.id),

@@ -8,7 +8,6 @@ import { startSandbox } from "@pangea-db/client/testing";
 import express from "express";
 import { rateLimit } from "express-rate-limit";
 import session from "express-session";
-import { collect } from "./collect.js";
 import { serve } from "./serve.js";
 
 const regions = ["us", "eu", "ap"] as const;
@@ -64,7 +63,7 @@ async function application(t: TestContext, region: (typeof regions)[number], tou
       cookie: response.headers.get("set-cookie")?.split(";")[0],
     };
   }
-  return { get, writes, limits, stored: () => collect(client.session().list("prefs", { prefix: t.name })) };
+  return { get, writes, limits, stored: () => Array.fromAsync(client.session().list("prefs", { prefix: t.name })) };
 }
 
 describe("Express", () => {

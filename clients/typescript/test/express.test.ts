@@ -10,7 +10,6 @@ import { startSandbox } from "@pangea-db/client/testing";
 import express5 from "express";
 import type { SessionData } from "express-session";
 import { Browser } from "./browser.js";
-import { collect } from "./collect.js";
 import { serve } from "./serve.js";
 import { serveSite } from "./site.js";
 
@@ -128,7 +127,7 @@ describe("Express", () => {
     await bo.get(`${url}/become/bo`);
     await store.destroyUser("ada");
     assert.deepEqual([await ada.text(`${url}/me`), await bo.text(`${url}/me`)], ["nobody", "bo"]);
-    const left = await collect(client.session().list("prefs", { prefix: "s:" }));
+    const left = await Array.fromAsync(client.session().list("prefs", { prefix: "s:" }));
     assert.equal(left.length, 2);
     assert.equal(left[0]!.expires!.getTime(), left[1]!.expires!.getTime());
     await assert.rejects(new PangeaSessionStore({ client }).destroyUser("ada"), /needs the store's option userOf/);
