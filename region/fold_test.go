@@ -1,7 +1,10 @@
 package region_test
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"testing"
+	"unicode"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -30,5 +33,24 @@ func TestFold(t *testing.T) {
 		if got := region.NormalizeHandleName(c.want); got != c.want {
 			t.Errorf("%s: folded again it is %+q", name, got)
 		}
+	}
+}
+
+// Normalized names are stored keys, and all regions must compute the same ones whichever Go release built them. The
+// digest was computed with the tables of Unicode 15.0, which Go 1.26 has.
+func TestNormalization_DoesNotDependOnTheUnicodeVersionOfGo(t *testing.T) {
+	digest := sha256.New()
+	for r := range rune(unicode.MaxRune + 1) {
+		if r >= 0x30000 && r < 0xE0000 || r >= 0xE1000 { // These planes have only ideographs and private characters.
+			continue
+		}
+		c := string(r)
+		for _, name := range []string{c + c + "\u0307", "a\u0301" + c + "\u0323"} {
+			fmt.Fprintln(digest, region.NormalizeHandleName(name), region.UnicodeForms(name))
+		}
+	}
+	const want = "5a4de8992f0c8f006c7cf53c369e9aa89ba8fa7def29ac477f8aa82e6991b97a"
+	if got := fmt.Sprintf("%x", digest.Sum(nil)); got != want {
+		t.Errorf("with Unicode %s the digest of the normalized names is %s, want %s", unicode.Version, got, want)
 	}
 }

@@ -95,7 +95,7 @@ func (p Pins) longestPrefix(key string) (prefix, home string) {
 // UnicodeForms returns the distinct NFC and NFD forms of a prefix or key. Keyboards send accented characters in either
 // form.
 func UnicodeForms(prefix string) []string {
-	return slices.Compact([]string{norm.NFC.String(prefix), norm.NFD.String(prefix)})
+	return slices.Compact([]string{normalize(norm.NFC, prefix), normalize(norm.NFD, prefix)})
 }
 
 // IsPinned reports whether the record with the given class and key is pinned to a region.
