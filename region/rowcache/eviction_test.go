@@ -3,6 +3,7 @@ package rowcache
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,13 +23,15 @@ func TestCache_AllTablesShareOneBudget(t *testing.T) {
 		c.Prefs.Lease([]string{key})(Rows[crdt.Register]{key: {{Name: "f", Value: written(value)}}}, nil)
 		newText(c, key, 10)
 		total := 0
-		for _, records := range []map[string]*recordSlot[crdt.Register]{c.Profile.records, c.Prefs.records} {
-			for key, s := range records {
+		for _, shard := range slices.Concat(c.Profile.records.shards[:], c.Prefs.records.shards[:]) {
+			for key, s := range shard.slots {
 				total += keyOverheadBytes + len(key) + c.Profile.newRecord(s.rows).bytes
 			}
 		}
-		for key, s := range c.Text.texts {
-			total += keyOverheadBytes + len(key) + s.cached.doc.Size()
+		for _, shard := range c.Text.texts.shards {
+			for key, s := range shard.slots {
+				total += keyOverheadBytes + len(key) + s.cached.doc.Size()
+			}
 		}
 		if total != c.Stats().Bytes || total > c.MaxBytes || i > 100 && total < c.MaxBytes*9/10 {
 			t.Fatalf("after %d rounds the tables hold %d bytes, and %d by the cache's count, of %d", i, total, c.Stats().Bytes, c.MaxBytes)

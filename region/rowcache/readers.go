@@ -10,7 +10,7 @@ func (t *Table[K, R]) Read(key string, visit func(name string, row R)) bool {
 
 // ReadInView is like Read, for use within Cache.View.
 func (t *Table[K, R]) ReadInView(key string, visit func(name string, row R)) bool {
-	s := t.records[key]
+	s := t.records.get(key)
 	o, known := t.contentOf(s, key)
 	if !known || o.tooLarge {
 		t.cache.stats.Misses++
@@ -48,7 +48,7 @@ func (t *Table[K, R]) Lease(keys []string) (end func(found Rows[R], err error)) 
 		defer t.cache.mu.Unlock()
 		for _, key := range keys {
 			if o, known := t.get(key); t.leases.release(id, key) && err == nil && (!known || o.tooLarge) {
-				t.put(t.records[key], key, t.newRecord(found[key]))
+				t.put(t.records.get(key), key, t.newRecord(found[key]))
 			}
 		}
 		t.cache.shrink()

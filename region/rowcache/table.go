@@ -26,7 +26,7 @@ type Table[K comparable, R any] struct {
 	valueOps         ValueOps[R]
 	oneRowPerKey     bool // true if each key has only one row
 
-	records      map[string]*recordSlot[R]
+	records      *recordMap[recordSlot[R]]
 	existingKeys keyFilter
 	leases       cacheFillLeases
 }
@@ -53,7 +53,7 @@ func NewMemberTable[R any](c *Cache, selectRowChanges func(*state.Rows) map[stat
 }
 
 func (t *Table[K, R]) clear() {
-	t.records = map[string]*recordSlot[R]{}
+	t.records = newRecordMap[recordSlot[R]]()
 	t.existingKeys = keyFilter{}
 	t.leases.clear()
 }
@@ -76,7 +76,7 @@ func (t *Table[K, R]) FillFromCache(readSet map[K]*state.RowChange[R]) (missing 
 	}
 	for name, cell := range readSet {
 		m := t.memberOfKey(name)
-		s := t.records[m.Key]
+		s := t.records.get(m.Key)
 		o, known := t.contentOf(s, m.Key)
 		t.countLookup(s, known)
 		if known && !o.tooLarge {
@@ -123,7 +123,7 @@ func (t *Table[K, R]) MemberNames(key string) (names []string, known bool) {
 func (t *Table[K, R]) SharedRows(key string) (rows []Row[R], cached, tooLarge bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	s := t.records[key]
+	s := t.records.get(key)
 	o, known := t.contentOf(s, key)
 	t.countLookup(s, known)
 	return o.rows, known && !o.tooLarge, o.tooLarge
@@ -134,7 +134,7 @@ func (t *Table[K, R]) Put(key string, rows []Row[R]) bool {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	defer t.cache.shrink()
-	return !t.put(t.records[key], key, t.newRecord(rows)).tooLarge
+	return !t.put(t.records.get(key), key, t.newRecord(rows)).tooLarge
 }
 
 // FillMissing completes a transaction's read set with the rows that were read from the database after cache misses. It
@@ -147,7 +147,7 @@ func (t *Table[K, R]) FillMissing(missing CacheMisses[R], found Rows[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range missing.KeysToLoadFully {
-		t.put(t.records[key], key, t.newRecord(found[key]))
+		t.put(t.records.get(key), key, t.newRecord(found[key]))
 	}
 	t.cache.shrink()
 }
@@ -163,7 +163,7 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 		}
 		m := t.memberOfKey(name)
 		t.leases.revoke(m.Key)
-		s := t.records[m.Key]
+		s := t.records.get(m.Key)
 		o, known := t.contentOf(s, m.Key)
 		if s == nil && known && n == 0 { // The Bloom filter answers for this key.
 			continue
@@ -184,7 +184,7 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 
 // get returns the cached rows of key. known is also true if the key certainly has no rows.
 func (t *Table[K, R]) get(key string) (o cachedRecord[R], known bool) {
-	return t.contentOf(t.records[key], key)
+	return t.contentOf(t.records.get(key), key)
 }
 
 // contentOf is like get for a caller that has looked up the key's slot, which may be nil.
@@ -199,11 +199,11 @@ func (t *Table[K, R]) contentOf(s *recordSlot[R], key string) (o cachedRecord[R]
 func (t *Table[K, R]) put(s *recordSlot[R], key string, o cachedRecord[R]) *recordSlot[R] {
 	if s == nil {
 		s = &recordSlot[R]{slot: slot{key: strings.Clone(key), table: t}}
-		t.records[s.key] = s
+		t.records.add(s.key, s)
 	}
 	s.cachedRecord = o
 	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+o.bytes)
 	return s
 }
 
-func (t *Table[K, R]) evict(key string) { delete(t.records, key) }
+func (t *Table[K, R]) evict(key string) { t.records.remove(key) }

@@ -11,7 +11,7 @@ import (
 // TextCache caches the mutable document of each text for the writer, and its last committed string for readers.
 type TextCache struct {
 	cache  *Cache
-	texts  map[string]*textSlot
+	texts  *recordMap[textSlot]
 	leases cacheFillLeases
 }
 
@@ -57,7 +57,7 @@ func (t *TextCache) Read(key string) (value string, at crdt.Vector, ok bool) {
 	}
 	c, known := t.get(key)
 	if known {
-		t.texts[key].reused = true
+		t.texts.get(key).reused = true
 	}
 	return c.value, c.version, known
 }
@@ -123,13 +123,13 @@ func (t *TextCache) update(rows *state.Rows, at crdt.Vector) {
 			continue
 		}
 		t.put(key, newCachedText(doc, at))
-		t.texts[key].noteCommit(t.cache.commits)
+		t.texts.get(key).noteCommit(t.cache.commits)
 	}
 }
 
 // get returns the cached text of key. A long text always counts as reused, because it is slow to load again.
 func (t *TextCache) get(key string) (c cachedText, known bool) {
-	s := t.texts[key]
+	s := t.texts.get(key)
 	if s == nil {
 		return c, false
 	}
@@ -138,18 +138,18 @@ func (t *TextCache) get(key string) (c cachedText, known bool) {
 }
 
 func (t *TextCache) put(key string, c cachedText) {
-	s := t.texts[key]
+	s := t.texts.get(key)
 	if s == nil {
 		s = &textSlot{slot: slot{key: strings.Clone(key), table: t}}
-		t.texts[s.key] = s
+		t.texts.add(s.key, s)
 	}
 	s.cached, s.reused = c, s.reused || c.size > maxRecordBytes
 	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+c.size)
 }
 
-func (t *TextCache) evict(key string) { delete(t.texts, key) }
+func (t *TextCache) evict(key string) { t.texts.remove(key) }
 
 func (t *TextCache) clear() {
-	t.texts = map[string]*textSlot{}
+	t.texts = newRecordMap[textSlot]()
 	t.leases.clear()
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/tests/kit/tier"
 )
 
@@ -52,6 +53,37 @@ func TestCache_EstimatesItsMemory(t *testing.T) {
 			runtime.KeepAlive(session)
 		})
 	}
+}
+
+// A Go map keeps its memory when keys are deleted, so each class could hold on to that of its largest size.
+func TestCache_ReleasesTheMemoryOfEvictedClasses(t *testing.T) {
+	tier.Full(t)
+	tier.WithoutRaceDetector(t)
+	s, session := openWith(t, store.Config{DSN: database(t), EntriesPerPartition: 1 << 16, CacheBytes: 2 << 20})
+	waitForBloomFilters(t, s)
+	for class, w := range []region.Write{
+		{Op: region.IncrCounter, Amount: 1},
+		{Op: region.AddStock, Amount: 1},
+		{Op: region.AddTag, Member: "user:1"},
+		{Op: region.PutProfile, Value: "1", Expires: region.ExpiryAt(time.Now().Add(time.Hour))},
+		{Op: region.PatchPrefs, Fields: []region.Field{{Name: "city", Value: `"Berlin"`}}},
+	} {
+		for batch := range 30 {
+			var some []region.Write
+			for i := range 500 {
+				w.Key = fmt.Sprint("user:", class, batch, i)
+				some = append(some, w)
+			}
+			mustCommit(t, session, some...)
+		}
+	}
+	before := liveHeap()
+	estimated := float64(s.ClearCache())
+	measured := before - liveHeap()
+	if estimated < 2e6 || measured > 1.3*estimated {
+		t.Errorf("a full cache of 2 MiB has estimated %.0f bytes, and took %.0f", estimated, measured)
+	}
+	runtime.KeepAlive(session)
 }
 
 func liveHeap() float64 {
