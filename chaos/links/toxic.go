@@ -3,7 +3,6 @@ package links
 import (
 	"slices"
 	"strings"
-	"time"
 
 	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
 )
@@ -21,10 +20,6 @@ const (
 
 // A toxic's toxicity is the share of the connections that it affects.
 const toxicOff, toxicOn = 0, 1
-
-// pauseAfterUpdate lets toxiproxy forget the closed connections that an update has made it write to. A further update
-// would wait forever for such a connection. Toxiproxy 2.13 needs no pause, but requires Go 1.27.
-const pauseAfterUpdate = 50 * time.Millisecond
 
 // The functions below keep p.ActiveToxics current.
 
@@ -55,7 +50,6 @@ func updateToxic(p *toxiproxy.Proxy, name string, toxicity float32, attributes t
 	updated, err := p.UpdateToxic(name, toxicity, attributes)
 	if err == nil {
 		p.ActiveToxics[slices.IndexFunc(p.ActiveToxics, named(name))] = *updated
-		time.Sleep(pauseAfterUpdate)
 	}
 	return err
 }
