@@ -74,17 +74,20 @@ func TestHead_WhatARouterTakesARegionTakes(t *testing.T) {
 	}
 }
 
-// TestHead_AbsoluteForm: as proxies write it.
+// Proxies send the target in absolute form. Its host then replaces the Host header (RFC 9112, section 3.2.2).
 func TestHead_AbsoluteForm(t *testing.T) {
 	s := newStage(t)
 	s.realAPI("us")
 	for target, want := range map[string]string{
-		"/counter/a%2Fb?c": `"key":"a/b"`, "/healthz": `"router":"us"`, "/router/status?a": `"region":"us"`, "/snapshot?for=eu": "no-route", "": "no-route",
+		"/counter/a%2Fb?c": `"key":"a/b"`, "/healthz": `"router":"us"`, "/router/status?a": "foreign-host", "/snapshot?for=eu": "no-route", "": "no-route",
 	} {
 		resp, body := s.raw("GET http://pangea.example:81" + target + " HTTP/1.1\r\nConnection: close\r\n" + end)
 		if !strings.Contains(body, want) {
 			t.Errorf("%s: got %d %s, want %s", target, resp.StatusCode, body, want)
 		}
+	}
+	if resp, body := s.raw("GET http://localhost:81/router/status?a HTTP/1.1\r\nConnection: close\r\n" + end); !strings.Contains(body, `"region":"us"`) {
+		t.Errorf("the status: got %d %s", resp.StatusCode, body)
 	}
 }
 

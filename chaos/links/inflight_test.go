@@ -135,7 +135,8 @@ func TestNetwork_HealingLeavesTheLatencyOfDataInFlight(t *testing.T) {
 // Toxiproxy wraps its API in the same handler, with a timeout of 25 s.
 func TestNetwork_ExplainsATimeoutOfToxiproxy(t *testing.T) {
 	blocked := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
-	api := httptest.NewServer(http.TimeoutHandler(blocked, time.Millisecond, ""))
+	const page = "<html></html>" // Toxiproxy's client does not close a body that is not JSON, so a longer one would leak.
+	api := httptest.NewServer(http.TimeoutHandler(blocked, time.Millisecond, page))
 	defer api.Close()
 	defer api.CloseClientConnections()
 	err := links.Open(&topology.Topology{Links: topology.LinkProxies{ToxiproxyAPI: api.URL}}).ClearAllFaults(t.Context())

@@ -49,7 +49,6 @@ func jsonObjectFields(object json.RawMessage) map[string]json.RawMessage {
 func (c *valueHistory) checkRegister(v observedValue) *mismatch {
 	var wrong *mismatch
 	for _, w := range slices.Backward(c.writes) { // the matching write is usually a recent one
-
 		if w.setsValue != v.present || v.present && w.value != v.value || !w.setsValue && !c.removalMayHaveEffect(w) {
 			continue
 		}

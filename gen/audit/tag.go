@@ -42,7 +42,6 @@ func (c *valueHistory) checkAddWins(v observedValue) *mismatch {
 func (c *valueHistory) checkPresenceAllowed(v observedValue) *mismatch {
 	var wrong *mismatch
 	for _, add := range slices.Backward(c.writes) {
-
 		switch {
 		case !add.setsValue:
 			continue

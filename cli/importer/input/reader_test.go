@@ -41,7 +41,7 @@ func describe(text string, options Options) string {
 			}
 			values = append(values, cell.Text)
 		}
-		rows = append(rows, fmt.Sprintf("%d:%s%s", row.Line, row.Object, strings.Join(values, "|")))
+		rows = append(rows, fmt.Sprintf("%d:%s%s", row.Line, string(row.Object), strings.Join(values, "|")))
 	}
 }
 
