@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
-	"golang.org/x/text/unicode/rangetable"
 )
 
 // NormalizeHandleName returns the canonical form of a handle (unique name). It applies Unicode NFC and removes
@@ -34,22 +33,6 @@ func normalizeNameOnce(name string) string {
 		return name
 	}
 	return normalize(norm.NFC, seen)
-}
-
-// normalize returns s in a normalization form of Unicode 15.0, which leaves the characters of later versions unchanged.
-// The result is used as a stored key, so it must not depend on the tables of the Go release that built the region.
-func normalize(form norm.Form, s string) string {
-	assigned := rangetable.Assigned("15.0.0")
-	var normalized []byte
-	start := 0
-	for i, r := range s {
-		if r >= utf8.RuneSelf && !unicode.Is(assigned, r) {
-			normalized = append(normalized, form.String(s[start:i])...)
-			normalized = utf8.AppendRune(normalized, r)
-			start = i + utf8.RuneLen(r)
-		}
-	}
-	return string(normalized) + form.String(s[start:])
 }
 
 // isInvisible reports whether r is a default-ignorable Unicode code point.

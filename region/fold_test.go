@@ -3,6 +3,7 @@ package region_test
 import (
 	"crypto/sha256"
 	"fmt"
+	"strconv"
 	"testing"
 	"unicode"
 
@@ -36,7 +37,7 @@ func TestFold(t *testing.T) {
 	}
 }
 
-// Normalized names are stored keys, and all regions must compute the same ones whichever Go release built them. The
+// All regions must compute the same normalized and quoted names, whichever Go release built them. The
 // digest was computed with the tables of Unicode 15.0, which Go 1.26 has.
 func TestNormalization_DoesNotDependOnTheUnicodeVersionOfGo(t *testing.T) {
 	digest := sha256.New()
@@ -48,8 +49,9 @@ func TestNormalization_DoesNotDependOnTheUnicodeVersionOfGo(t *testing.T) {
 		for _, name := range []string{c + c + "\u0307", "a\u0301" + c + "\u0323"} {
 			fmt.Fprintln(digest, region.NormalizeHandleName(name), region.UnicodeForms(name))
 		}
+		fmt.Fprintln(digest, region.EscapeNewerRunes(strconv.Quote(c)))
 	}
-	const want = "5a4de8992f0c8f006c7cf53c369e9aa89ba8fa7def29ac477f8aa82e6991b97a"
+	const want = "433cfa519cb923edd98498aa9a2f9b7350c9a7fa65141519f7e0ffaa34b44c74"
 	if got := fmt.Sprintf("%x", digest.Sum(nil)); got != want {
 		t.Errorf("with Unicode %s the digest of the normalized names is %s, want %s", unicode.Version, got, want)
 	}

@@ -125,6 +125,6 @@ func (d Definition) fingerprint() string {
 	if !d.isValidInRelease040() {
 		text = fmt.Appendf(text, " %q %t %q", d.Suffix, d.HasPointers(), d.TypedFieldNames())
 	}
-	sum := sha256.Sum256(text)
+	sum := sha256.Sum256([]byte(region.EscapeNewerRunes(string(text))))
 	return string(sum[:6])
 }

@@ -95,3 +95,11 @@ func TestWhyLeftOut_SaysWhatToDo(t *testing.T) {
 		}
 	}
 }
+
+// The fingerprint is that of release 0.5.0, whose Unicode tables lack U+1FAE9.
+func TestCursor_DoesNotDependOnTheUnicodeVersionOfGo(t *testing.T) {
+	d := Definition{Name: "a", Class: region.Counter, Prefix: "é\U0001fae9"}
+	if got, want := d.Cursor("x"), "9m63-LFUeA"; got != want {
+		t.Errorf("got the cursor %s, want %s", got, want)
+	}
+}

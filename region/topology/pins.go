@@ -35,7 +35,7 @@ func validatePins(pins, unpin region.Pins, knownRegions map[string]bool) error {
 // equal hashes.
 func formatPinsForDigest(pins region.Pins) (lines []string) {
 	for prefix, home := range pins {
-		lines = append(lines, fmt.Sprintf("pin %q %s", prefix, home))
+		lines = append(lines, region.EscapeNewerRunes(fmt.Sprintf("pin %q %s", prefix, home)))
 	}
 	slices.Sort(lines)
 	return lines

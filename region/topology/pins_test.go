@@ -38,3 +38,11 @@ func TestPins_ChangeWithoutARestart(t *testing.T) {
 		t.Errorf("the world is %s without pins", got)
 	}
 }
+
+// The digest is that of release 0.5.0, whose Unicode tables lack U+1FAE9.
+func TestWorld_DoesNotDependOnTheUnicodeVersionOfGo(t *testing.T) {
+	topo := topology.Topology{Regions: []topology.Region{{Name: "eu"}}, Pins: map[string]string{"é\U0001fae9": "eu"}}
+	if got, want := topo.World().Digest, "823b1a97eebb17f4"; got != want {
+		t.Errorf("got the digest %s, want %s", got, want)
+	}
+}
