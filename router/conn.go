@@ -3,7 +3,6 @@ package router
 import (
 	"bufio"
 	"errors"
-	"io"
 	"net"
 	"os"
 	"sync/atomic"
@@ -32,7 +31,6 @@ type conn struct {
 	roundTripAborted bool           // the router has aborted the current round trip
 	deadlineExtended bool           // the current round trip has been given lateReadTimeout
 	writeErr         error          // the error that interrupted writing the request
-	sawEOF           bool           // Read has returned io.EOF
 	pendingEOF       bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
 	formatVersion    format.Version // the data format version that the region advertised on this connection; 0 if unknown
 	idleSince        time.Time
@@ -61,7 +59,6 @@ func (c *conn) Read(p []byte) (int, error) {
 		c.pendingEOF = err != nil
 		return n, nil
 	}
-	c.sawEOF = errors.Is(err, io.EOF)
 	return n, err
 }
 

@@ -21,7 +21,9 @@ const (
 func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t destination) []byte {
 	b = append(append(b, r.Method()...), ' ')
 	b = append(append(b, r.RequestURI()...), " HTTP/1.1\r\n"...)
-	if len(r.Host()) == 0 {
+	if host := r.Host(); len(host) > 0 { // It comes from the target if that is in absolute form.
+		b = appendHeaderField(b, []byte("Host"), host)
+	} else {
 		b = appendHeaderField(b, "Host", t.addr)
 	}
 	raised := raiseMinVector(r.Peek(minVersionVectorHeader), t.minVector)
@@ -29,7 +31,7 @@ func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t des
 	for name, value := range r.AllInOrder() {
 		switch {
 		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // these headers apply only to the client's connection
-		case string(name) == minVersionVectorHeader && raised != "":
+		case string(name) == "Host", string(name) == minVersionVectorHeader && raised != "":
 		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // fasthttp's iterator still yields this header after it was deleted
 		default:
 			b = appendHeaderField(b, name, value)

@@ -68,9 +68,6 @@ func (a *response) readMore() error {
 		n, err = body.Read(a.buffer[len(a.bufferedBody):])
 		a.bufferedBody = a.buffer[:len(a.bufferedBody)+n]
 	}
-	if err == io.EOF && a.conn.sawEOF && a.resp.Header.ContentLength() == -1 {
-		return io.ErrUnexpectedEOF // the chunked body is truncated, which fasthttp does not report
-	}
 	if err == io.EOF {
 		a.releaseConn(true)
 	}

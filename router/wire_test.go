@@ -42,6 +42,7 @@ func TestWire_OneConnectionCarriesEveryKindOfRequest(t *testing.T) {
 		{"GET", "/router/else HTTP/1.1\r\nContent-Length: 2\r\n" + end + "{}", "", 404},
 		{"GET", "/metrics HTTP/1.1\r\n" + end, "", 200},
 		{"GET", "/a HTTP/1.0\r\nConnection: keep-alive\r\n" + end, "GET /a", 200},
+		{"GET", "http://localhost/a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n", "", 200},
 		{"GET", "/a HTTP/1.1\r\nConnection: close\r\n" + end, "GET /a", 200},
 	} {
 		w.Send(t, c.method+" "+c.rest)
