@@ -35,7 +35,7 @@ require (
 	github.com/schollz/progressbar/v3 v3.19.1
 	github.com/shirou/gopsutil/v4 v4.26.12
 	github.com/urfave/cli/v3 v3.17.1
-	github.com/valyala/fasthttp v1.81.0
+	github.com/valyala/fasthttp v1.81.0 // Later releases require an untagged commit of go-brrr.
 	go.uber.org/goleak v1.3.0
 	golang.org/x/net v0.65.0
 	golang.org/x/sync v0.25.0

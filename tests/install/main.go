@@ -82,6 +82,8 @@ func prepare(ctx context.Context, name string) (packages string, err error) {
 		_, err = postgres.EnsureInstalled(ctx, progress)
 	case "prometheus":
 		_, err = prometheus.EnsureInstalled(ctx, progress)
+	case "npm":
+		err = checkNode(ctx)
 	case "pglogical":
 		return missingPglogical(ctx)
 	case "fonts-inter": // The font only affects pictures, so it is optional.
@@ -96,6 +98,17 @@ func prepare(ctx context.Context, name string) (packages string, err error) {
 	return packages, err
 }
 
+// checkNode fails unless a recent Node is installed. Debian's package is too old.
+func checkNode(ctx context.Context) error {
+	const required = 26
+	version, _ := exec.CommandContext(ctx, "node", "--version").Output() // Without Node, the major version remains 0.
+	major := 0
+	if _, _ = fmt.Sscanf(string(version), "v%d", &major); major < required {
+		return fmt.Errorf("this needs Node %d or later in PATH: install it from https://nodejs.org", required)
+	}
+	return nil
+}
+
 // packagesOf returns the Debian packages that provide a program.
 func packagesOf(program string) string {
 	return cmp.Or(map[string]string{
@@ -105,7 +118,6 @@ func packagesOf(program string) string {
 		"ip":       "iproute2",
 		"javac":    "default-jdk-headless",
 		"nft":      "nftables",
-		"npm":      "nodejs npm",
 		"patroni":  "patroni python3-etcd",
 		"psql":     "postgresql-client",
 		"setpriv":  "util-linux",

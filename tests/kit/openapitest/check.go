@@ -101,10 +101,10 @@ func normalizeRequest(sent *http.Request) (*http.Request, error) {
 	req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
 	req.Body, req.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	switch said := req.Header.Get("Content-Type"); {
-	case len(body) == 0 && req.URL.Path != "/batch" && req.URL.Path != "/read":
-		req.Header.Del("Content-Type")
 	case req.URL.Path == "/batch", req.URL.Path == "/read":
 		req.Header.Set("Content-Type", ndjsonContentType)
+	case len(body) == 0: // With a Content-Type, the validator would decode the missing body.
+		req.Header.Del("Content-Type")
 	case said == "" || said == "application/x-www-form-urlencoded": // curl sends this Content-Type by default
 		req.Header.Set("Content-Type", "application/json")
 	}
