@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/pangea-db/pangea/internal/format"
+	"github.com/pangea-db/pangea/internal/rawjson"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -52,16 +53,9 @@ func (b *Batch) encodeValue(value any) json.RawMessage {
 	return text
 }
 
-// encodeLine writes value as a line of JSON. It does not escape <, > and &, because regions store values byte for byte.
-func encodeLine(to *bytes.Buffer, value any) error {
-	encoder := json.NewEncoder(to)
-	encoder.SetEscapeHTML(false)
-	return encoder.Encode(value)
-}
-
 func marshal(value any) ([]byte, error) {
 	var text bytes.Buffer
-	err := encodeLine(&text, value)
+	err := rawjson.WriteLine(&text, value)
 	return bytes.TrimSpace(text.Bytes()), err
 }
 
@@ -85,7 +79,7 @@ func (b *Batch) appendLine(l batchLine) {
 	} else if strings.HasSuffix(l.Op, deleteOpSuffix) {
 		required = max(required, format.Deletion)
 	}
-	b.recordError(encodeLine(&b.encodedWrites, l))
+	b.recordError(rawjson.WriteLine(&b.encodedWrites, l))
 	b.formats, b.outcomes = append(b.formats, required), append(b.outcomes, o.outcome)
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[len(b.keys)-1] = ""

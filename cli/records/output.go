@@ -15,6 +15,7 @@ import (
 
 	"github.com/pangea-db/pangea/cli/terminal"
 	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/internal/rawjson"
 )
 
 // pageSize is the number of records or tags in one request, and of the rows of a table that are aligned together.
@@ -72,9 +73,7 @@ func (o *output) printJSON(object any) error {
 // compactJSON encodes value. The next call overwrites the result.
 func (o *output) compactJSON(value any) []byte {
 	o.line.Reset()
-	encoder := json.NewEncoder(&o.line)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(value) // All values were decoded from JSON.
+	_ = rawjson.WriteLine(&o.line, value) // All values were decoded from JSON.
 	return bytes.TrimSuffix(o.line.Bytes(), []byte{'\n'})
 }
 

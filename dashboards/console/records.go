@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/pangea-db/pangea/internal/problem"
+	"github.com/pangea-db/pangea/internal/rawjson"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
@@ -110,9 +111,7 @@ func (l batchLine) toRequest() request.Request {
 		return request.Release(l.stringField("key"), l.stringField("claimant"))
 	}
 	var body bytes.Buffer
-	out := json.NewEncoder(&body)
-	out.SetEscapeHTML(false) // values are stored byte for byte
-	_ = out.Encode(l)        // l was decoded from JSON, so it always encodes
+	_ = rawjson.WriteLine(&body, l) // l was decoded from JSON, so it always encodes
 	return request.Batch(body.Bytes())
 }
 

@@ -2,7 +2,6 @@ package api
 
 import (
 	"bytes"
-	"encoding/json"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/rawjson"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -150,9 +150,7 @@ func (c *httpCall) send(status int, contentType string) {
 // writes of records.
 func (c *httpCall) respondJSON(v any) error {
 	out := bytes.NewBuffer(c.responseBody[:0])
-	encoder := json.NewEncoder(out)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(v); err != nil {
+	if err := rawjson.WriteLine(out, v); err != nil {
 		return err
 	}
 	c.responseBody = out.Bytes()
