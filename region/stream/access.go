@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats.go"
 
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -96,31 +94,6 @@ func (n natsNames) permissions(reader trust.Identity) *server.Permissions {
 // inboxPrefix returns the prefix of the NATS subjects on which the named region receives replies.
 func inboxPrefix(reader string) string { return "_INBOX." + reader }
 
-// clusterDialer connects to the servers of an external NATS cluster when TLS is enabled. Dial can safely modify the
-// shared TLS config, because package nats dials one server at a time and performs the handshake with a copy.
-type clusterDialer struct {
-	*dialer
-	trust  *trust.Trust
-	config tls.Config
-}
-
-// applyToOptions is a nats.Option that selects this dialer. Unlike nats.Secure it does not force TLS: that depends on the URL
-// and the server.
-func (d *clusterDialer) applyToOptions(o *nats.Options) error {
-	if d.trust.TLSEnabled() {
-		o.CustomDialer, o.TLSConfig = d, &d.config
-	}
-	return nil
-}
-
-func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
-	c, err := d.dialer.Dial(network, address)
-	if err != nil {
-		return nil, err
-	}
-	return d.trust.PrepareThirdPartyTLS(c, &d.config), nil
-}
-
 // peerTLSDialer connects to a peer's embedded server, using TLS if the server offers it.
 type peerTLSDialer struct {
 	*dialer
@@ -138,12 +111,12 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	greeting, hasTLS, err := readServerInfoLine(c)
+	greeting, info, err := readServerInfoLine(c)
 	if err != nil {
 		c.Close()
 		return nil, err
 	}
-	if c, err = d.upgradeToTLS(c, hasTLS); err != nil {
+	if c, err = d.upgradeToTLS(c, info.TLSRequired || info.TLSAvailable); err != nil {
 		if _, broke := errors.AsType[*net.OpError](err); !broke && err.Error() != d.lastTLSError {
 			d.lastTLSError = err.Error()
 			d.cfg.Logger.Warn("the peer's stream is not trusted", "err", err)
@@ -169,16 +142,15 @@ func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) 
 
 // readServerInfoLine reads a NATS server's INFO greeting. It cannot read too far, because the server then awaits a
 // reply.
-func readServerInfoLine(c net.Conn) (line []byte, hasTLS bool, err error) {
+func readServerInfoLine(c net.Conn) (line []byte, info server.Info, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(connectTimeout)); err != nil {
-		return nil, false, err
+		return nil, info, err
 	}
 	if line, err = bufio.NewReader(c).ReadSlice('\n'); err != nil {
-		return nil, false, fmt.Errorf("read the greeting of NATS: %w", err)
+		return nil, info, fmt.Errorf("read the greeting of NATS: %w", err)
 	}
-	var info server.Info
 	if err := json.Unmarshal(bytes.TrimPrefix(line, []byte("INFO")), &info); err != nil {
-		return nil, false, fmt.Errorf("read the greeting of NATS: %w", err)
+		return nil, info, fmt.Errorf("read the greeting of NATS: %w", err)
 	}
-	return line, info.TLSRequired || info.TLSAvailable, c.SetReadDeadline(time.Time{})
+	return line, info, c.SetReadDeadline(time.Time{})
 }
