@@ -111,7 +111,7 @@ func (d *peerTLSDialer) Dial(network, address string) (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	greeting, info, err := readServerInfoLine(c)
+	greeting, info, err := readServerInfoLine(c, time.Now().Add(d.Timeout))
 	if err != nil {
 		c.Close()
 		return nil, err
@@ -140,13 +140,16 @@ func (d *peerTLSDialer) upgradeToTLS(c net.Conn, hasTLS bool) (net.Conn, error) 
 	return c, nil
 }
 
+// maxGreetingBytes limits the INFO greeting, which lists the addresses of all servers of a cluster.
+const maxGreetingBytes = 64 << 10
+
 // readServerInfoLine reads a NATS server's INFO greeting. It cannot read too far, because the server then awaits a
 // reply.
-func readServerInfoLine(c net.Conn) (line []byte, info server.Info, err error) {
-	if err := c.SetReadDeadline(time.Now().Add(connectTimeout)); err != nil {
+func readServerInfoLine(c net.Conn, deadline time.Time) (line []byte, info server.Info, err error) {
+	if err := c.SetReadDeadline(deadline); err != nil {
 		return nil, info, err
 	}
-	if line, err = bufio.NewReader(c).ReadSlice('\n'); err != nil {
+	if line, err = bufio.NewReaderSize(c, maxGreetingBytes).ReadSlice('\n'); err != nil {
 		return nil, info, fmt.Errorf("read the greeting of NATS: %w", err)
 	}
 	if err := json.Unmarshal(bytes.TrimPrefix(line, []byte("INFO")), &info); err != nil {

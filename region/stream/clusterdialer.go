@@ -1,11 +1,13 @@
 package stream
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"net"
+	"net/url"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/nats-io/nats.go"
 
@@ -19,6 +21,8 @@ type clusterDialer struct {
 	trust         *trust.Trust
 	config        tls.Config
 	urlAsksForTLS bool
+	listedHosts   []string // hosts of the configured URL; all other servers are discovered
+	verifiedName  string   // host name in the last successful handshake, if any
 }
 
 // applyToOptions is a nats.Option that selects this dialer. Package nats refuses a plaintext server once it has a TLS
@@ -28,7 +32,12 @@ func (d *clusterDialer) applyToOptions(o *nats.Options) error {
 		return nil
 	}
 	o.CustomDialer = d
-	d.urlAsksForTLS = slices.ContainsFunc(o.Servers, func(url string) bool { return strings.HasPrefix(url, "tls://") })
+	for _, server := range o.Servers {
+		if u, err := url.Parse(server); err == nil { // A peer's address has no scheme, and uses another dialer.
+			d.urlAsksForTLS = d.urlAsksForTLS || u.Scheme == "tls"
+			d.listedHosts = append(d.listedHosts, u.Hostname())
+		}
+	}
 	if d.urlAsksForTLS {
 		o.TLSConfig = &d.config
 	}
@@ -56,20 +65,34 @@ func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
 // upgradeIfRequired reads the server's INFO greeting, and performs the TLS handshake if the greeting requires it. The
 // returned connection replays the greeting for package nats.
 func (d *clusterDialer) upgradeIfRequired(c net.Conn, address string) (net.Conn, error) {
-	greeting, info, err := readServerInfoLine(c)
+	deadline := time.Now().Add(d.Timeout)
+	greeting, info, err := readServerInfoLine(c, deadline)
 	if err != nil {
 		return nil, err
 	}
 	if !info.TLSRequired {
 		return trust.PrependBytes(c, greeting), nil
 	}
-	config := &tls.Config{}
-	config.ServerName, _, _ = net.SplitHostPort(address) // The dial has validated the address.
+	config := &tls.Config{ServerName: d.serverName(address)}
 	secured := tls.Client(d.trust.PrepareThirdPartyTLS(c, config), config)
-	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	if err := secured.HandshakeContext(ctx); err != nil {
 		return nil, err
 	}
+	if net.ParseIP(config.ServerName) == nil {
+		d.verifiedName = config.ServerName
+	}
 	return trust.PrependBytes(secured, greeting), nil
+}
+
+// serverName returns the name that the certificate of the server at address must have. A cluster advertises its
+// servers by IP address, but its certificates often have only DNS names. Like package nats, the dialer therefore
+// expects a discovered IP address to have the host name under which it has reached the cluster.
+func (d *clusterDialer) serverName(address string) string {
+	host, _, _ := net.SplitHostPort(address) // The dial has validated the address.
+	if net.ParseIP(host) == nil || slices.Contains(d.listedHosts, host) {
+		return host
+	}
+	return cmp.Or(d.verifiedName, host)
 }

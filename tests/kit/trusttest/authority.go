@@ -24,15 +24,18 @@ type IssuedCertificate struct {
 	ChainPEM, KeyPEM string // the certificate chain and the private key, PEM-encoded
 }
 
-// Issue signs a certificate for the given identity and 127.0.0.1. If the identity has no Kind, the result is a CA
-// certificate.
-func (by IssuedCertificate) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration) IssuedCertificate {
+// Issue signs a certificate for the given identity and the DNS names, or for 127.0.0.1 if there are none. If the
+// identity has no Kind, the result is a CA certificate.
+func (by IssuedCertificate) Issue(t testing.TB, h trust.Identity, serial int64, validity time.Duration, dnsNames ...string) IssuedCertificate {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	template := &x509.Certificate{
 		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{"pangea-" + string(h.Kind)}},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(validity), IsCA: h.Kind == "", BasicConstraintsValid: true,
-		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		DNSNames: dnsNames,
+	}
+	if len(dnsNames) == 0 {
+		template.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
 	}
 	if by.Leaf == nil {
 		by.Leaf, by.PrivateKey = template, key
