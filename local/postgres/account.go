@@ -75,6 +75,9 @@ func (a osUser) checkOwnership(dataRoot string) error {
 	clusters, _ := os.ReadDir(dataRoot) // the directory may not exist yet
 	for _, c := range clusters {
 		info, err := c.Info()
+		if errors.Is(err, os.ErrNotExist) {
+			continue // Another cluster that is starting has removed its socket directory.
+		}
 		if err != nil {
 			return err
 		}
