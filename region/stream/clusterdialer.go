@@ -33,7 +33,7 @@ func (d *clusterDialer) applyToOptions(o *nats.Options) error {
 	}
 	o.CustomDialer = d
 	for _, server := range o.Servers {
-		if u, err := url.Parse(server); err == nil { // A peer's address has no scheme, and uses another dialer.
+		if u, err := url.Parse(server); err == nil { // Only an embedded server's address is not a URL; peerTLSDialer dials it.
 			d.urlAsksForTLS = d.urlAsksForTLS || u.Scheme == "tls"
 			d.listedHosts = append(d.listedHosts, u.Hostname())
 		}
