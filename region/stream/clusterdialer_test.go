@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -136,6 +137,26 @@ func TestAccess_FailsOverToADiscoveredServer(t *testing.T) {
 			eventually(t, "the region fails over", func() bool { return hasRegion(discovered) })
 		})
 	}
+}
+
+// Only a discovered IP address is expected to have the host name of an earlier connection.
+func TestAccess_VerifiesAListedIPAddressAsSuch(t *testing.T) {
+	ca := newPrivateCA(t)
+	named := startNATS(t, &server.Options{Port: -1, TLSConfig: ca.mutualTLS(t, "localhost")})
+	port := portOf(named)
+	ca.connect(t, fmt.Sprintf("nats://localhost:%[1]d,nats://127.0.0.1:%[1]d", port))
+	eventually(t, "the region connects by host name", func() bool { return hasRegion(named) })
+	named.Shutdown()
+	unnamed := startNATS(t, &server.Options{Port: port, TLSConfig: ca.mutualTLS(t)})
+	eventually(t, "the region connects by IP address", func() bool { return hasRegion(unnamed) })
+}
+
+// The greeting of a large cluster lists all of its servers. A long server name gives it that size.
+func TestAccess_ReadsALongGreeting(t *testing.T) {
+	ca := newPrivateCA(t)
+	cluster := startNATS(t, &server.Options{Port: -1, TLSConfig: ca.mutualTLS(t), ServerName: strings.Repeat("n", 16<<10)})
+	ca.connect(t, "nats://"+cluster.Addr().String())
+	eventually(t, "the region connects", func() bool { return hasRegion(cluster) })
 }
 
 // A frozen server still accepts TCP connections.
