@@ -19,14 +19,11 @@ func (w *world) startAll(t *testing.T) {
 	w.run(t, "get", "handle", "user1")
 }
 
-// verify runs last, so that it also checks the restored and the rebuilt region.
-func (w *world) verify(t *testing.T) { w.run(t, "verify") }
-
 // backUp dumps the database of eu, as the unit pangea-backup does.
 func (w *world) backUp(t *testing.T) {
 	dsn, err := w.DSN("eu")
 	must(t, err)
-	w.runPostgres(t, "pg_dump", "--format=custom", "--file", w.dump, dsn)
+	w.runPostgres(t, "pg_dump", "--verbose", "--format=custom", "--file", w.dump, dsn)
 	dump, err := os.Stat(w.dump)
 	must(t, err)
 	t.Logf("the dump has %d MB", dump.Size()/1e6)
@@ -65,7 +62,7 @@ func (w *world) restore(t *testing.T) {
 	w.run(t, "chaos", "kill", "eu")
 	w.runPostgres(t, "dropdb", "--force", "--maintenance-db", server, "pangea")
 	w.runPostgres(t, "createdb", "--maintenance-db", server, "pangea")
-	w.runPostgres(t, "pg_restore", "--single-transaction", "--dbname", dsn, w.dump)
+	w.runPostgres(t, "pg_restore", "--verbose", "--single-transaction", "--dbname", dsn, w.dump)
 	w.run(t, "chaos", "start", "eu")
 	w.run(t, "status", "--wait", "30m")
 	w.awaitIndex(t, "eu", "by_city")
@@ -79,6 +76,7 @@ func (w *world) runPostgres(t *testing.T, program string, args ...string) {
 	t.Log("running", program)
 	cmd := w.command(t, program, args...)
 	w.checkExit(t, cmd, cmd.Run())
+	t.Logf("%s was silent for at most %v", program, cmd.Stderr.(*progressWriter).silence().Round(time.Second))
 }
 
 // rebuild destroys ap, and starts it empty. During its snapshot, its links are reset once, and drop all bytes once.

@@ -21,8 +21,11 @@ const (
 	minRecords = 1_000_000
 	// maxGrowth bounds the time of an operation, as a multiple of its time at a tenth of the size.
 	maxGrowth = 15
-	// maxRegionMemory is what docs/sizing.md tells operators to expect with a full cache of the default size.
-	maxRegionMemory = (240 + 540) * 1e6
+	// No operation fills the cache, so a region may take maxRegionMemory, and filterBytes for each record in its Bloom
+	// filters. With a full cache, docs/sizing.md allows about twice as much.
+	maxRegionMemory, filterBytes = 350e6, 5
+	// maxCommandMemory bounds the memory of a command at any size.
+	maxCommandMemory = 200e6
 	// maxSilence bounds the time for which a command prints no progress.
 	maxSilence = 30 * time.Second
 )
@@ -44,6 +47,8 @@ func operations() []operation {
 		{name: "rebuild", run: besideWrites((*world).rebuild)},
 		{name: "add an index", run: besideWrites((*world).addIndex)},
 		{name: "verify", run: (*world).verify},
+		{name: "find a damaged record", prepare: (*world).damageRecord, run: (*world).findDamagedRecord},
+		{name: "read the ledger", run: (*world).readLedger},
 	}
 }
 
@@ -86,8 +91,11 @@ func (op operation) runIn(t *testing.T, worldName string, w *world) (c cost) {
 		}
 		c = w.measure(func() { op.run(w, t) })
 		t.Log(c)
-		if c.region == 0 || c.region > maxRegionMemory {
-			t.Errorf("a region took %d MB, want at most %.0f", c.region/1e6, maxRegionMemory/1e6)
+		if limit := maxRegionMemory + filterBytes*int64(w.users*population.RecordsPerUser); c.region == 0 || c.region > limit {
+			t.Errorf("a region took %d MB, want at most %d", c.region/1e6, limit/1e6)
+		}
+		if c.command > maxCommandMemory {
+			t.Errorf("a command took %d MB, want at most %.0f", c.command/1e6, maxCommandMemory/1e6)
 		}
 	})
 	return c
