@@ -28,9 +28,9 @@ records, and the new users remain. All claims are shown, but those of speed do n
 affect the exit status.
 
 It exits with 1 unless all of this holds: every write was acknowledged, at the rate;
-over the last two thirds the lag of no link rises (its slope is not above 0 within
-its 95 % interval), nor the memory of a region by more than 5 %; all regions have
-all 2 s after the load; a region takes no more than -memory; their digests are equal.
+over the last two thirds the lag of no link rises (with 95 % confidence for all links
+together), nor the memory of a region by more than 5 %; replication ends within 2 s
+after the load; a region takes no more than -memory; the regions' digests are equal.
 Writes must be visible elsewhere within 1 s (p50) and 3 s (p99), during the import too.
 With -users, every read must find its record, and the import and the expiries complete.
 The live heap must not rise by more than 5 % either. The regions of a fresh stack then
