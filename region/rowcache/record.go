@@ -66,6 +66,12 @@ type cachedRecord[R any] struct {
 	tooLarge bool
 }
 
+// spareBytes returns the memory of the unused capacity of rows. That remains when rows are removed, and is reserved
+// when they are added.
+func (o cachedRecord[R]) spareBytes() int {
+	return (cap(o.rows) - len(o.rows)) * int(reflect.TypeFor[Row[R]]().Size())
+}
+
 func (o cachedRecord[R]) get(name string) (row R) {
 	if at, there := o.find(name); there {
 		return o.rows[at].Value

@@ -202,7 +202,7 @@ func (t *Table[K, R]) put(s *recordSlot[R], key string, o cachedRecord[R]) *reco
 		t.records.add(s.key, s)
 	}
 	s.cachedRecord = o
-	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+o.bytes)
+	t.cache.evictor.resize(&s.slot, keyOverheadBytes+len(key)+o.bytes+o.spareBytes())
 	return s
 }
 
