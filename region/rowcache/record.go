@@ -66,8 +66,8 @@ type cachedRecord[R any] struct {
 	tooLarge bool
 }
 
-// spareBytes returns the memory of the unused capacity of rows. That remains when rows are removed, and is reserved
-// when they are added.
+// spareBytes returns the size of the unused capacity of o.rows. The slice keeps its capacity when rows are removed, and
+// grows by more than one row when it is full.
 func (o cachedRecord[R]) spareBytes() int {
 	return (cap(o.rows) - len(o.rows)) * int(reflect.TypeFor[Row[R]]().Size())
 }

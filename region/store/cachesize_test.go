@@ -45,7 +45,8 @@ func TestCache_EstimatesItsMemory(t *testing.T) {
 func TestCache_EstimatesItsMemoryAfterTombstonesAreCollected(t *testing.T) {
 	tier.Full(t)
 	tier.WithoutRaceDetector(t)
-	s, session := openAt(t, database(t), 1<<16)
+	dsn := database(t)
+	s, session := openAt(t, dsn, 1<<16)
 	waitForBloomFilters(t, s)
 	writeToAllKeys(t, session, region.Write{Op: region.PutProfile, Value: "1"}, region.Write{Op: region.DeleteRecord, RecordClass: region.Profile})
 	head := session.Head()
@@ -66,6 +67,7 @@ func TestCache_EstimatesItsMemoryAfterTombstonesAreCollected(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	wantText(t, dsn, "select count(*)::text from life", "0") // No tombstone remains.
 	checkCacheEstimate(t, s, session)
 }
 
@@ -73,7 +75,7 @@ func TestCache_EstimatesItsMemoryAfterTombstonesAreCollected(t *testing.T) {
 func keyBatches() iter.Seq[[]string] {
 	keys := make([]string, 5000)
 	for i := range keys {
-		keys[i] = fmt.Sprint("user:", i/500, i%500)
+		keys[i] = fmt.Sprint("user:", i)
 	}
 	return slices.Chunk(keys, 500)
 }
@@ -106,7 +108,7 @@ func checkCacheEstimate(t *testing.T, s *store.Store, session *store.Session) {
 	before := liveHeap()
 	estimated := float64(s.ClearCache())
 	measured := before - liveHeap()
-	if estimated < 8e5 {
+	if estimated < 1e6 {
 		t.Fatalf("the cache has estimated %.0f bytes, too few for 5,000 records", estimated)
 	}
 	// The tombstones of one entry share a version vector, which the estimate counts for each of them.
