@@ -9,9 +9,9 @@ require (
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0
 	github.com/Shopify/toxiproxy/v2 v2.13.0
 	github.com/anishathalye/porcupine v1.3.1
-	github.com/bits-and-blooms/bloom/v3 v3.7.2
-	github.com/chromedp/cdproto v0.162.8
-	github.com/chromedp/chromedp v0.25.0
+	github.com/bits-and-blooms/bloom/v3 v3.7.3
+	github.com/chromedp/cdproto v0.162.10
+	github.com/chromedp/chromedp v0.25.2
 	github.com/compose-spec/compose-go/v2 v2.18.0
 	github.com/creack/pty v1.1.25
 	github.com/dustin/go-humanize v1.1.0
@@ -23,10 +23,10 @@ require (
 	github.com/jedib0t/go-pretty/v6 v6.10.0
 	github.com/lib/pq v1.12.3
 	github.com/lmittmann/tint v1.2.1
-	github.com/nats-io/jwt/v2 v2.9.1
+	github.com/nats-io/jwt/v2 v2.9.1 // Later releases require version 1 of nkeys.
 	github.com/nats-io/nats-server/v2 v2.15.4
 	github.com/nats-io/nats.go v1.56.0
-	github.com/nats-io/nkeys v0.5.1
+	github.com/nats-io/nkeys v0.5.1 // nats-server 2.15 does not compile with version 1.
 	github.com/oklog/run v1.2.0
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/client_model v0.6.3
