@@ -1,6 +1,7 @@
 package links
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -11,7 +12,7 @@ import (
 )
 
 // SetLatency sets the round-trip time between regions a and b to rtt ± jitter. Connections stay open. A bandwidth
-// limit is lifted for about 100 ms during the change, and remains lifted if the change fails.
+// limit is lifted for about 100 ms during the change.
 func (n *Network) SetLatency(ctx context.Context, a, b string, rtt, jitter time.Duration) error {
 	if rtt < 0 || jitter < 0 || jitter > rtt {
 		return fmt.Errorf("round trip %v with jitter %v: want 0 <= jitter <= round trip", rtt, jitter)
@@ -46,13 +47,18 @@ func setDelay(p *toxiproxy.Proxy, latencyToxic, bandwidthToxic string, latency, 
 		return nil
 	}
 	rate := attributeOf(p, bandwidthToxic, "rate")
-	if err := setRateLimit(p, bandwidthToxic, 0); err != nil {
+	err := setRateLimit(p, bandwidthToxic, 0)
+	if err == nil {
+		err = setToxic(p, latencyToxic, "latency", toxiproxy.Attributes{"latency": latency, "jitter": jitter})
+	}
+	if rate == 0 {
 		return err
 	}
-	if err := setToxic(p, latencyToxic, "latency", toxiproxy.Attributes{"latency": latency, "jitter": jitter}); err != nil {
-		return err
+	// The limit is also restored after an error, because a call that timed out may still lift it.
+	if failure := updateToxic(p, bandwidthToxic, toxicOn, toxiproxy.Attributes{}); failure != nil {
+		return fmt.Errorf("the limit of %d KB/s may be lifted; set it again: %w", rate, cmp.Or(err, failure))
 	}
-	return setRateLimit(p, bandwidthToxic, rate)
+	return err
 }
 
 // LimitBandwidth limits each connection from region a to region b to the given rate, in kilobytes (1,000 bytes) per
