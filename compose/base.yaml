@@ -55,7 +55,7 @@ services:
       PANGEA_DATA: /var/lib/pangea
       PANGEA_POSTGRES_PASSWORD_FILE: /run/secrets/postgres-password
       PANGEA_LOG_LEVEL: ${PANGEA_LOG_LEVEL:-info}
-      PANGEA_CACHE_SIZE: ${PANGEA_CACHE_SIZE:-32MiB}   # three regions share this machine
+      PANGEA_CACHE_SIZE: ${PANGEA_CACHE_SIZE:-16MiB}   # three regions share this machine
       GOGC: "300"
       GOMEMLIMIT: 1700MiB
     healthcheck:

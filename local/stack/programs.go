@@ -97,7 +97,7 @@ func withStackSettings(env []string) []string {
 // withGoRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads,
 // fewer garbage collections and a smaller cache. Values already in env take precedence.
 func (s *Stack) withGoRuntimeDefaults(env []string) []string {
-	defaults := []string{fmt.Sprint("GOGC=", cmp.Or(s.GCPercent, 300)), "PANGEA_CACHE_SIZE=32MiB"}
+	defaults := []string{fmt.Sprint("GOGC=", cmp.Or(s.GCPercent, 300)), "PANGEA_CACHE_SIZE=16MiB"}
 	if !s.UseAllCPUs && len(s.Topology().Regions) > 1 {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}
