@@ -113,10 +113,10 @@ require (
 	gopkg.in/tomb.v1 v1.0.0-20141024135613-dd632973f1e7 // indirect
 )
 
-// internal/tool launches the tools of tools/go.mod. Toxiproxy is listed here because pangea links it, and tests run it.
+// internal/tool launches the tools of tools/go.mod. Toxiproxy's client has the version that pangea links, and tests run its server.
 tool (
 	github.com/Shopify/toxiproxy/v2/cmd/cli
-	github.com/Shopify/toxiproxy/v2/cmd/server
+	github.com/pangea-db/pangea/cmd/toxiproxy
 	github.com/pangea-db/pangea/internal/tool/apidiff
 	github.com/pangea-db/pangea/internal/tool/benchstat
 	github.com/pangea-db/pangea/internal/tool/gofumpt

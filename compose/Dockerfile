@@ -3,7 +3,7 @@ FROM golang:1.27.5 AS build
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
-    CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o /out/ ./cmd/region ./cmd/router ./cmd/chaos
+    CGO_ENABLED=0 go build -trimpath -buildvcs=false -ldflags='-s -w' -o /out/ ./cmd/region ./cmd/router ./cmd/chaos ./cmd/toxiproxy
 RUN mkdir /data
 
 FROM scratch

@@ -4,16 +4,16 @@ services:
   # It is the one container in more than one region's network, with a name of its own in
   # each: links-us is where us dials, and nothing listens there that another region dials.
   toxiproxy:
-    extends: {file: base.yaml, service: part}
-    image: ghcr.io/shopify/toxiproxy:2.13.0
-    user: "65532:65532"
+    extends: {file: base.yaml, service: program}
+    command: [/toxiproxy, -host, 0.0.0.0]
+    environment: {LOG_LEVEL: info}
     networks:
       shared:
       us: {aliases: [links-us]}
       eu: {aliases: [links-eu]}
       ap: {aliases: [links-ap]}
     ports: ["127.0.0.1:8474:8474"]
-    healthcheck: {test: [CMD, /toxiproxy-cli, list]}
+    healthcheck: {test: [CMD, /toxiproxy, -check, -host, 127.0.0.1]}
     deploy: {resources: {limits: {cpus: "2", memory: 512m, pids: 200}}}
 
   # Toxiproxy loses its links when it restarts; this service recreates them.

@@ -10,7 +10,6 @@
 // All calls are idempotent. A call that fails may have changed some links. After a restart, toxiproxy has no links
 // until EnsureLinks creates them again.
 //
-// Toxiproxy cannot change a toxic while it waits to write to a connection. A call therefore times out if a paused
-// receiver has let its socket's buffers fill, and the change takes effect when the receiver reads again. If that
-// connection is closed instead, toxiproxy must be restarted.
+// The package expects the toxiproxy of cmd/toxiproxy. With the upstream program, a change can wait for a paused receiver,
+// and deadlock on a dead one.
 package links

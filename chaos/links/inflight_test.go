@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +20,6 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Toxiproxy takes 5 s for each chunk that it flushes to a closed connection, and serves no other call for that link.
 func TestNetwork_ChangesAtOnceWithDataInFlight(t *testing.T) {
 	const rtt, maxChangeTime = 20 * time.Second, 10 * time.Second
 	cut := func(n *links.Network, _ net.Conn) error {
@@ -57,6 +57,54 @@ func TestNetwork_ChangesAtOnceWithDataInFlight(t *testing.T) {
 	}
 }
 
+// The upstream toxics wait for the paused receiver, and deadlock if it dies meanwhile.
+func TestNetwork_ChangesBeforeAPausedReceiver(t *testing.T) {
+	changes := map[string]func(*links.Network) error{
+		"latency": func(n *links.Network) error { return n.SetLatency(t.Context(), "us", "eu", 10*time.Millisecond, 0) },
+		"limit":   func(n *links.Network) error { return n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 1e6) },
+	}
+	for name, change := range changes {
+		for _, dies := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, dies=%v", name, dies), func(t *testing.T) {
+				t.Parallel()
+				n, topo := serve(t)
+				sender, receiver := connect(t, n, topo)
+				sent := fillBuffers(t, sender)
+				if dies {
+					time.AfterFunc(50*time.Millisecond, func() { receiver.Close() })
+				}
+				must(t, change(n))
+				must(t, n.SetLatency(t.Context(), "us", "eu", 20*time.Millisecond, 0), n.ClearAllFaults(t.Context()))
+				if !dies {
+					sender.Close()
+					mustReceive(t, receiver, sent)
+				}
+			})
+		}
+	}
+}
+
+// Pangea removes neither toxic, but a user of toxiproxy's API can.
+func TestToxics_RemovalLeavesNoGap(t *testing.T) {
+	for _, toxic := range []string{"latency_up", "limit_up"} {
+		t.Run(toxic, func(t *testing.T) {
+			t.Parallel()
+			n, topo := serve(t)
+			sender, receiver := connect(t, n, topo)
+			must(t, n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 1e6))
+			sent := fillBuffers(t, sender)
+			sender.Close()
+			p, err := toxiproxy.NewClient(topo.Links.ToxiproxyAPI).Proxy("us_eu_http")
+			must(t, err)
+			removed := make(chan error, 1)
+			go func() { removed <- p.RemoveToxic(toxic) }()
+			time.Sleep(500 * time.Millisecond) // The toxic gives up waiting for the receiver after 100 ms.
+			mustReceive(t, receiver, sent)
+			must(t, <-removed)
+		})
+	}
+}
+
 func TestNetwork_ChangesLoseNoData(t *testing.T) {
 	n, topo := serve(t)
 	sender, receiver := connect(t, n, topo)
@@ -71,11 +119,8 @@ func TestNetwork_ChangesLoseNoData(t *testing.T) {
 			n.LimitBandwidth(t.Context(), "us", "eu", links.OneWay, 200),
 			n.ClearAllFaults(t.Context()))
 	})
-	received, err := io.ReadAll(receiver)
-	must(t, err, <-changed)
-	if !bytes.Equal(received, sent) {
-		t.Errorf("the %d bytes received differ from the %d bytes sent", len(received), len(sent))
-	}
+	mustReceive(t, receiver, sent)
+	must(t, <-changed)
 }
 
 // The limit has split a chunk and waits for a slow receiver, for which a second limit stands, when its rate is raised.
@@ -167,6 +212,33 @@ func sendChunks(t *testing.T, conn net.Conn, count int) {
 	_, err := conn.Write(make([]byte, count*32<<10))
 	must(t, err)
 	time.Sleep(100 * time.Millisecond)
+}
+
+// fillBuffers writes random bytes until the connection has accepted none for half a second, and returns them.
+func fillBuffers(t *testing.T, conn net.Conn) (sent []byte) {
+	t.Helper()
+	for chunk := make([]byte, 1<<20); ; {
+		_, _ = rand.Read(chunk)
+		must(t, conn.SetWriteDeadline(time.Now().Add(500*time.Millisecond)))
+		size, err := conn.Write(chunk)
+		if !errors.Is(err, os.ErrDeadlineExceeded) {
+			must(t, err)
+		}
+		if size == 0 {
+			return sent
+		}
+		sent = append(sent, chunk[:size]...)
+	}
+}
+
+// mustReceive reads the connection to its end, and compares the bytes with those sent.
+func mustReceive(t *testing.T, conn net.Conn, sent []byte) {
+	t.Helper()
+	received, err := io.ReadAll(conn)
+	must(t, err)
+	if !bytes.Equal(received, sent) {
+		t.Errorf("the %d bytes received differ from the %d bytes sent", len(received), len(sent))
+	}
 }
 
 func must(t *testing.T, errs ...error) {

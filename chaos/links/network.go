@@ -170,8 +170,7 @@ func (n *Network) fetchProxies() (map[string]*toxiproxy.Proxy, error) {
 // explainTimeout adds advice to the error that toxiproxy's client returns for the HTML page of a request that has timed out.
 func explainTimeout(err error) error {
 	if syntax := (*json.SyntaxError)(nil); errors.As(err, &syntax) {
-		return fmt.Errorf("toxiproxy probably timed out on a connection whose receiver is paused or gone: "+
-			"start any paused region and try again, or restart with `pangea down` and `pangea up` (%w)", err)
+		return fmt.Errorf("toxiproxy probably timed out: try again, or restart it with `pangea down` and `pangea up` (%w)", err)
 	}
 	return err
 }

@@ -18,8 +18,8 @@ const (
 	downstreamBlackholeToxic = "blackhole_down"
 )
 
-// A toxic's toxicity is the share of the connections that it affects.
-const toxicOff, toxicOn = 0, 1
+// allConnections is the toxicity of every toxic, which is the share of the connections that it affects.
+const allConnections = 1
 
 // The functions below keep p.ActiveToxics current.
 
@@ -28,7 +28,7 @@ func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attrib
 	if strings.HasSuffix(name, "_down") {
 		stream = "downstream"
 	}
-	added, err := p.AddToxic(name, kind, stream, toxicOn, attributes)
+	added, err := p.AddToxic(name, kind, stream, allConnections, attributes)
 	if err == nil {
 		p.ActiveToxics = append(p.ActiveToxics, *added)
 	}
@@ -36,18 +36,12 @@ func addToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attrib
 }
 
 // setToxic adds the named toxic, or updates it in place. Latency and bandwidth toxics are never removed: toxiproxy
-// flushes the data of a removed toxic, which takes 5 s for each chunk of a closed connection, and it can panic when a
-// toxic is added after such removals.
+// waits for the receiver to take the data of a removed toxic, and can panic when a toxic is added after such removals.
 func setToxic(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
 	if !hasToxic(p, name) {
 		return addToxic(p, name, kind, attributes)
 	}
-	return updateToxic(p, name, toxicOn, attributes)
-}
-
-// updateToxic changes a toxic that p has. Attributes that are not given keep their values.
-func updateToxic(p *toxiproxy.Proxy, name string, toxicity float32, attributes toxiproxy.Attributes) error {
-	updated, err := p.UpdateToxic(name, toxicity, attributes)
+	updated, err := p.UpdateToxic(name, allConnections, attributes)
 	if err == nil {
 		p.ActiveToxics[slices.IndexFunc(p.ActiveToxics, named(name))] = *updated
 	}
@@ -57,7 +51,7 @@ func updateToxic(p *toxiproxy.Proxy, name string, toxicity float32, attributes t
 // attributeOf returns a numeric attribute of the named toxic, or 0 if that toxic is missing or switched off.
 func attributeOf(p *toxiproxy.Proxy, name, key string) int64 {
 	i := slices.IndexFunc(p.ActiveToxics, named(name))
-	if i < 0 || p.ActiveToxics[i].Toxicity == toxicOff {
+	if i < 0 || p.ActiveToxics[i].Toxicity == 0 {
 		return 0
 	}
 	number, _ := p.ActiveToxics[i].Attributes[key].(float64)

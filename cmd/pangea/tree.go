@@ -12,7 +12,7 @@ import (
 	gen "github.com/pangea-db/pangea/cmd/gen/command"
 	region "github.com/pangea-db/pangea/cmd/region/command"
 	router "github.com/pangea-db/pangea/cmd/router/command"
-	"github.com/pangea-db/pangea/cmd/toxiproxy"
+	toxiproxy "github.com/pangea-db/pangea/cmd/toxiproxy/command"
 	"github.com/pangea-db/pangea/cmd/witness"
 	"github.com/pangea-db/pangea/internal/build"
 	"github.com/pangea-db/pangea/lab"

@@ -60,7 +60,7 @@ func codePaths() []string {
 		// It does not import these.
 		":!*_test.go", ":!*/testdata/*", ":!tests", ":!docs", ":!clients", ":!packaging", ":!examples",
 		":!client/pangeahttp", ":!client/pangeatest", ":!dashboards/console/browser", ":!internal/tool",
-		":!cmd/chaos/main.go", ":!cmd/gen/main.go", ":!cmd/lab/main.go", ":!cmd/region/main.go", ":!cmd/router/main.go",
+		":!cmd/chaos/main.go", ":!cmd/gen/main.go", ":!cmd/lab/main.go", ":!cmd/region/main.go", ":!cmd/router/main.go", ":!cmd/toxiproxy/main.go",
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 var owners = map[string][]string{
 	"github.com/jackc/":                          {"github.com/pangea-db/pangea/region/store", "github.com/pangea-db/pangea/region/dbconn", "github.com/pangea-db/pangea/internal/bulk", "github.com/pangea-db/pangea/tests/kit/regiontest", "github.com/pangea-db/pangea/tests/simulation"},
 	"github.com/nats-io/":                        {"github.com/pangea-db/pangea/region/stream", "github.com/pangea-db/pangea/tests/kit/regiontest", "github.com/pangea-db/pangea/lab/meter"},
-	"github.com/Shopify/toxiproxy/":              {"github.com/pangea-db/pangea/chaos/links", "github.com/pangea-db/pangea/cmd/toxiproxy"},
+	"github.com/Shopify/toxiproxy/":              {"github.com/pangea-db/pangea/chaos/links", "github.com/pangea-db/pangea/cmd/toxiproxy/command"},
 	"github.com/valyala/fasthttp":                {"github.com/pangea-db/pangea/internal/httpserver", "github.com/pangea-db/pangea/region/api", "github.com/pangea-db/pangea/router", "github.com/pangea-db/pangea/gen/client", "github.com/pangea-db/pangea/tests/simulation"},
 	"github.com/compose-spec/compose-go":         {}, // tests of package compose: docker runs the files
 	"github.com/lib/pq":                          {"github.com/pangea-db/pangea/local/postgres", "github.com/pangea-db/pangea/examples/shop"},

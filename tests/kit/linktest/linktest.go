@@ -92,16 +92,16 @@ func start(ctx context.Context, api string) (stop func() error, err error) {
 	return stop, nil
 }
 
-// findProgram returns the path of toxiproxy's server, which is a tool of this module. ./test builds it once for all tests.
+// findProgram returns the path of cmd/toxiproxy, which is a tool of this module. ./test builds it once for all tests.
 func findProgram(ctx context.Context) (string, error) {
 	if path := os.Getenv("PANGEA_TEST_TOXIPROXY"); path != "" {
 		return path, nil
 	}
-	build := exec.CommandContext(ctx, "go", "tool", "-n", "server")
+	build := exec.CommandContext(ctx, "go", "tool", "-n", "toxiproxy")
 	build.Stderr = os.Stderr
 	path, err := build.Output()
 	if err != nil {
-		return "", fmt.Errorf("go tool -n server: %w", err)
+		return "", fmt.Errorf("go tool -n toxiproxy: %w", err)
 	}
 	return strings.TrimSpace(string(path)), nil
 }

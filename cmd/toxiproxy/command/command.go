@@ -1,6 +1,6 @@
-// Package toxiproxy implements `pangea toxiproxy-server`, which simulates network latency and faults between regions on
+// Package command implements `pangea toxiproxy-server`, which simulates network latency and faults between regions on
 // one machine.
-package toxiproxy
+package command
 
 import (
 	"cmp"
@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/rs/zerolog"
 	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/probe"
 )
 
 // New returns the toxiproxy-server command, which accepts the same flags as the upstream program.
@@ -31,6 +33,7 @@ func New() *cli.Command {
 			&cli.Int64Flag{Name: "seed", Usage: "accepted, and without effect, as in toxiproxy itself"},
 			&cli.BoolFlag{Name: "runtime-metrics", Usage: "serve Go runtime metrics at /metrics"},
 			&cli.BoolFlag{Name: "proxy-metrics", Usage: "serve proxy metrics at /metrics"},
+			&cli.BoolFlag{Name: "check", Usage: "ask the running toxiproxy whether it can list its links, and exit"},
 			&cli.BoolFlag{Name: "version", Usage: "print toxiproxy's version, and exit"},
 		},
 		Action: run,
@@ -42,6 +45,11 @@ func run(ctx context.Context, c *cli.Command) error {
 		fmt.Fprintf(c.Root().Writer, "toxiproxy-server version %s\n", toxiproxy.Version)
 		return nil
 	}
+	address := net.JoinHostPort(c.String("host"), c.String("port"))
+	if c.Bool("check") {
+		return check(ctx, address)
+	}
+	registerToxics()
 	log := newLogger()
 	metrics := toxiproxy.NewMetricsContainer(prometheus.NewRegistry())
 	if c.Bool("proxy-metrics") {
@@ -55,7 +63,7 @@ func run(ctx context.Context, c *cli.Command) error {
 		server.PopulateConfig(file)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- server.Listen(net.JoinHostPort(c.String("host"), c.String("port"))) }()
+	go func() { ended <- server.Listen(address) }()
 	select {
 	case err := <-ended:
 		return err
@@ -63,6 +71,15 @@ func run(ctx context.Context, c *cli.Command) error {
 	}
 	if err := server.Shutdown(); err != nil {
 		log.Err(err).Msg("a request was broken off")
+	}
+	return nil
+}
+
+func check(ctx context.Context, address string) error {
+	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
+	defer cancel()
+	if err := probe.Get(ctx, "http://"+address+"/proxies"); err != nil {
+		return fmt.Errorf("toxiproxy on %s is not ready: %w", address, err)
 	}
 	return nil
 }
