@@ -11,5 +11,5 @@
 // until EnsureLinks creates them again.
 //
 // The package expects the toxiproxy of cmd/toxiproxy. With the upstream program, a change can wait for a paused receiver,
-// and deadlock on a dead one.
+// and deadlock on a dead one. That is also possible after a link's latency toxic was removed through toxiproxy's API.
 package links

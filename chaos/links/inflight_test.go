@@ -84,6 +84,19 @@ func TestNetwork_ChangesBeforeAPausedReceiver(t *testing.T) {
 	}
 }
 
+func TestNetwork_BlackholesAndHealsBeforeAPausedReceiver(t *testing.T) {
+	n, topo := serve(t)
+	sender, _ := connect(t, n, topo)
+	fillBuffers(t, sender)
+	for range 2 {
+		must(t, n.Partition(t.Context(), "us", "eu", links.BothWays, links.Blackhole))
+		must(t, n.LimitBandwidth(t.Context(), "us", "eu", links.BothWays, 100), n.ClearAllFaults(t.Context()))
+	}
+	if got := find(t, n, "us_eu_http"); got.Health != links.Healthy {
+		t.Errorf("the link is %+v, want it healthy", got)
+	}
+}
+
 // Pangea removes neither toxic, but a user of toxiproxy's API can.
 func TestToxics_RemovalLeavesNoGap(t *testing.T) {
 	for _, toxic := range []string{"latency_up", "limit_up"} {

@@ -76,6 +76,7 @@ func (t *bandwidthToxic) Pipe(stub *toxics.ToxicStub) {
 //
 // An interruption forwards the current chunk at once, because toxiproxy bypasses a toxic whose toxicity was lowered. If
 // the receiver does not take the chunk in time, it stays in the stub's state until the toxic runs again or is removed.
+// Later chunks overtake it while the toxic is bypassed, so the toxicity must not be lowered before a paused receiver.
 func forward(stub *toxics.ToxicStub, schedule func(*stream.StreamChunk) (size int, due time.Time)) {
 	for chunk := nextChunk(stub); chunk != nil; chunk = nextChunk(stub) {
 		for len(chunk.Data) > 0 {
@@ -108,7 +109,7 @@ func nextChunk(stub *toxics.ToxicStub) *stream.StreamChunk {
 	}
 }
 
-// sleepUntil reports false if the stub is interrupted before the time is due.
+// sleepUntil waits until the time is due or the stub's output has ended. It reports false after an interruption.
 func sleepUntil(stub *toxics.ToxicStub, due time.Time) bool {
 	wait := time.Until(due)
 	if wait <= 0 {
@@ -116,10 +117,11 @@ func sleepUntil(stub *toxics.ToxicStub, due time.Time) bool {
 	}
 	select {
 	case <-time.After(wait):
-		return true
+	case <-stub.OutputDone:
 	case <-stub.Interrupt:
 		return false
 	}
+	return true
 }
 
 // send writes a chunk to the stub's output, or drops it if the output has ended. It reports false after an interruption.
@@ -133,10 +135,10 @@ func send(stub *toxics.ToxicStub, chunk *stream.StreamChunk) bool {
 	return true
 }
 
-// flushPending forwards the pending chunk of a toxic that is removed. If that fails, it closes the connection, so that
-// the receiver does not get a stream with a gap.
+// flushPending forwards the pending chunk of a toxic that is removed. After the timeout it drops the chunk, as toxiproxy
+// drops the toxic's buffer. It must not close the stub, because toxiproxy could then panic when a toxic is added.
 func flushPending(stub *toxics.ToxicStub) {
-	if pending, ok := stub.State.(*stream.StreamChunk); ok && stub.WriteOutput(pending, removalTimeout) != nil {
-		stub.Close()
+	if pending, ok := stub.State.(*stream.StreamChunk); ok {
+		_ = stub.WriteOutput(pending, removalTimeout)
 	}
 }
