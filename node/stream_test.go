@@ -8,12 +8,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/tests/kit/logtest"
 	"github.com/pangea-db/pangea/tests/kit/regiontest"
@@ -55,7 +57,7 @@ func TestStream_HarmedWhileStopped(t *testing.T) {
 			s.w.Stop(t, "us")
 			h.do(t, s.w)
 			s.w.HealAll(t)
-			s.w.Start(t, "us")
+			s.startWithSameEpoch(t)
 			s.watch(t, 4*time.Second)
 		})
 	}
@@ -106,6 +108,7 @@ type streamWorld struct {
 	w       *regiontest.World
 	ledger  *clientLedger
 	journal *logtest.Log
+	writes  sync.RWMutex // Each write of a client holds it for reading, so locking it suspends the clients.
 }
 
 func newStreamWorld(t *testing.T, streamBytes int64) *streamWorld {
@@ -127,7 +130,11 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 	var clients []func(context.Context)
 	for _, name := range s.w.RegionNames() {
 		clients = append(clients, func(ctx context.Context) {
-			every(ctx, 50*time.Millisecond, func() { s.ledger.send(t, s.w, name, incr("a")) })
+			every(ctx, 50*time.Millisecond, func() {
+				s.writes.RLock()
+				defer s.writes.RUnlock()
+				s.ledger.send(t, s.w, name, incr("a"))
+			})
 		})
 	}
 	stop = background(t, clients...)
@@ -151,6 +158,21 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 		return ""
 	})
 	return stop
+}
+
+// startWithSameEpoch starts us, and suspends the clients until both peers have confirmed its log. If a peer needed over
+// 5 s for that, a write would begin a new epoch, whose stream replaces the harmed one.
+func (s *streamWorld) startWithSameEpoch(t *testing.T) {
+	t.Helper()
+	s.writes.Lock()
+	defer s.writes.Unlock()
+	s.w.Start(t, "us")
+	regiontest.Eventually(t, regiontest.Timeout, func() string {
+		if state := s.w.Status(t, "us").Recovery.LogState; state != string(recovery.Verified) {
+			return "the log of us is " + state
+		}
+		return ""
+	})
 }
 
 // suffer leaves ap behind, goes through a harm, and checks that all is well again and what
