@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/links"
@@ -97,13 +98,40 @@ func findProgram(ctx context.Context) (string, error) {
 	if path := os.Getenv("PANGEA_TEST_TOXIPROXY"); path != "" {
 		return path, nil
 	}
-	build := exec.CommandContext(ctx, "go", "tool", "-n", "toxiproxy")
-	build.Stderr = os.Stderr
-	path, err := build.Output()
+	cache, err := lockBuildCache(ctx)
 	if err != nil {
-		return "", fmt.Errorf("go tool -n toxiproxy: %w", err)
+		return "", fmt.Errorf("lock Go's build cache: %w", err)
 	}
-	return strings.TrimSpace(string(path)), nil
+	defer cache.Close()
+	return runGo(ctx, "tool", "-n", "toxiproxy")
+}
+
+// lockBuildCache makes other tests wait until the returned directory is closed. Concurrent builds write the same file in
+// the cache, and a program cannot be started while another build has it open for writing.
+func lockBuildCache(ctx context.Context) (*os.File, error) {
+	path, err := runGo(ctx, "env", "GOCACHE")
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX); err != nil {
+		return nil, errors.Join(err, dir.Close())
+	}
+	return dir, nil
+}
+
+// runGo runs the go command, and returns its output.
+func runGo(ctx context.Context, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Stderr = os.Stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("go %s: %w", strings.Join(args, " "), err)
+	}
+	return strings.TrimSpace(string(out)), nil
 }
 
 // Topology returns the topology with the addresses that the server actually listens on.
