@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -27,6 +26,9 @@ const mediumStream = 30 << 20
 // bigWrites is how many writes, of 60 KiB each, ap lacks: more than two blocks. They come
 // in bigEntries at least.
 const bigWrites, bigEntries = 180, bigWrites * 60 << 10 / region.MaxEntryBytes
+
+// bigBatch is how many of those writes one request has. They make an entry, or two.
+const bigBatch = bigWrites / 10
 
 // standstill is how long a region that is not concerned may wait: its reader asks for
 // the log each 500 ms, by way of the stream or without.
@@ -54,6 +56,7 @@ func TestStream_HarmedWhileStopped(t *testing.T) {
 		{"bit flipped within", harmBlock(within, flip), "damaged"},
 	} {
 		s.suffer(t, h, func(t *testing.T) {
+			s.putBigValueIntoLastBlock(t)
 			s.w.Stop(t, "us")
 			h.do(t, s.w)
 			s.w.HealAll(t)
@@ -140,11 +143,17 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 	stop = background(t, clients...)
 	regiontest.Eventually(t, regiontest.Timeout, func() string { return beyond(t, s.w, 50) })
 	s.w.CutLink(t, "us", "ap", links.BothWays, links.Refuse)
+	s.writeBigValues(t, bigWrites)
+	return stop
+}
+
+// writeBigValues writes count values in us, and waits until us has noted that eu has them.
+func (s *streamWorld) writeBigValues(t *testing.T, count int) {
+	t.Helper()
 	line := `{"op":"profile.put","key":"big%d","value":"` + strings.Repeat("x", 60<<10) + `"}` + "\n"
-	const batch = bigWrites / 10 // an entry, or two
-	for from := 0; from < bigWrites; from += batch {
+	for from := 0; from < count; from += bigBatch {
 		var lines strings.Builder
-		for i := range batch {
+		for i := range bigBatch {
 			fmt.Fprintf(&lines, line, from+i)
 		}
 		s.w.RetryBatch(t, "us", lines.String())
@@ -157,7 +166,23 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 		}
 		return ""
 	})
-	return stop
+}
+
+// putBigValueIntoLastBlock writes more if the stream's last block is almost empty, or so full that small writes could
+// begin another. A harm to that block then hits a value, and not the header of a message.
+func (s *streamWorld) putBigValueIntoLastBlock(t *testing.T) {
+	t.Helper()
+	const blockBytes, margin = 4 << 20, 512 << 10
+	for {
+		block, err := os.Stat(last(streamBlocks(t, s.w, "us")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if margin < block.Size() && block.Size() < blockBytes-margin {
+			return
+		}
+		s.writeBigValues(t, bigBatch)
+	}
 }
 
 // startWithSameEpoch starts us, and suspends the clients until both peers have confirmed its log. If a peer needed over
@@ -252,55 +277,4 @@ func (s *streamWorld) lie(t *testing.T) string {
 // ownLines are those of a log that are the region's word, and not its NATS server's.
 func ownLines(log *logtest.Log) []string {
 	return slices.DeleteFunc(log.LinesWith(), func(line string) bool { return strings.Contains(line, "part=nats-server") })
-}
-
-func deleteDirectory(t *testing.T, w *regiontest.World) {
-	t.Helper()
-	removeAll(t, filepath.Join(w.Config("us").StoreDir, "jetstream"))
-}
-
-// removeAll tries again where JetStream has made a file meanwhile.
-func removeAll(t *testing.T, paths ...string) {
-	t.Helper()
-	for _, path := range paths {
-		regiontest.Eventually(t, regiontest.Timeout, func() string {
-			if err := os.RemoveAll(path); err != nil {
-				return err.Error()
-			}
-			return ""
-		})
-	}
-}
-
-// harmBlock changes a file of the stream of us.
-func harmBlock(choose func(blocks []string) string, change func([]byte) []byte) func(*testing.T, *regiontest.World) {
-	return func(t *testing.T, w *regiontest.World) {
-		t.Helper()
-		path := choose(streamBlocks(t, w, "us"))
-		content, err := os.ReadFile(path)
-		if err == nil {
-			err = os.WriteFile(path, change(content), 0o600)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-}
-
-// rollBack makes JetStream lose the end of the stream of us: without its index it
-// takes a block for as long as it can read it.
-func rollBack(t *testing.T, w *regiontest.World) {
-	blocks := streamBlocks(t, w, "us")
-	harmBlock(last, flip)(t, w)
-	removeAll(t, filepath.Join(filepath.Dir(blocks[0]), "index.db"))
-}
-
-func last(blocks []string) string { return blocks[len(blocks)-1] }
-
-// within is a block that is full of what ap lacks.
-func within(blocks []string) string { return blocks[len(blocks)-2] }
-
-func flip(b []byte) []byte {
-	b[len(b)/2] ^= 1
-	return b
 }
