@@ -47,6 +47,8 @@ func refusalForReadError(err error) refusal {
 		return refusal{431, "head-too-large", fmt.Sprintf("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)}
 	case errors.Is(err, httpserver.ErrTooManyConns):
 		return refusal{503, "busy", "Nothing was done: the router has too many connections. Try again in a second, or another router."}
+	case errors.Is(err, httpserver.ErrBodyQueueTimeout):
+		return refusal{503, "busy", "No region was asked: the router receives more data than it can read. Try again in a second, or another router."}
 	case errors.Is(err, httpserver.ErrNoMemory):
 		return refusal{503, "busy", "No region was asked: the requests of others fill the router's memory. Repeat it after Retry-After seconds."}
 	case errors.Is(err, os.ErrDeadlineExceeded):

@@ -15,8 +15,8 @@ var ErrTooLarge = errors.New("the body is too large")
 const chunkedLength = -1
 
 // ReadBody appends the whole body of req to the empty buffer b. It returns ErrTooLarge for a body of more than limit
-// bytes, and ErrNoMemory if the memory budget is exhausted. It keeps waiting as long as the client sends at least
-// minBytesPerSecond.
+// bytes, and ErrBodyQueueTimeout or ErrNoMemory if the server is overloaded. It keeps waiting as long as the client sends
+// at least minBytesPerSecond.
 func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	length, body := req.Request.Header.ContentLength(), req.RequestBodyStream()
 	if length > limit {
@@ -27,7 +27,9 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	}
 	c, _ := req.Conn().(*conn)
 	defer c.resetTransferTime() // A slow sender still gets its response.
-	c.pauseAfterRefusal(req)
+	if err := c.waitInBodyQueue(req); err != nil {
+		return b, err
+	}
 	need, final := 512, limit+1
 	if length >= 0 {
 		final = length + 1

@@ -8,7 +8,7 @@ import (
 
 func TestGrowBuffer_ChargesExactlyWhatItAllocates(t *testing.T) {
 	const final = 5 << 20
-	cs := newListener(nil, &Server{MemoryBudget: final, BodyTimeout: time.Hour}, nil)
+	cs := newListener(nil, &Server{MemoryBudget: final, BodyTimeout: time.Hour})
 	c, b, copied := cs.wrap(&played{}), make([]byte, smallBodyLimit), 0
 	for len(b) < final {
 		copied += len(b)

@@ -75,7 +75,6 @@ func (s *Server) handle(req *fasthttp.RequestCtx) {
 	} else {
 		s.Handler(req)
 	}
-	c.lastStatus.Store(int64(req.Response.StatusCode()))
 	if c.overConnLimit || c.listener.keepAliveOff.Load() {
 		req.SetConnectionClose()
 	}

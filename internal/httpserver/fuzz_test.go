@@ -45,7 +45,7 @@ func FuzzConnection(f *testing.F) {
 			ErrorHandler:   func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
 			MaxHeaderBytes: 1 << 10, BodyTimeout: time.Minute, WriteTimeout: time.Minute, MemoryBudget: limit, Log: slog.New(slog.DiscardHandler),
 		}
-		client, all := &played{in: bytes.NewReader(sent)}, newListener(nil, s, nil)
+		client, all := &played{in: bytes.NewReader(sent)}, newListener(nil, s)
 		c := all.wrap(client)
 		all.add(c)
 		_ = s.newFastHTTPServer().ServeConn(c) // its errors are the client's

@@ -32,13 +32,11 @@ const (
 type listener struct {
 	net.Listener
 	server         *Server
-	stopping       <-chan struct{} // closed when the server begins to shut down
-	activeConns    sync.WaitGroup  // counts the connections that the server has not closed yet
-	largeBodyBytes atomic.Int64    // the memory reserved for large bodies
-	smallBodyBytes atomic.Int64    // the memory reserved for small bodies
-	pausedBytes    atomic.Int64    // the size of the bodies whose reading is paused
-	keepAliveOff   atomic.Bool     // each response closes its connection
-	refusedClients refusedClients
+	activeConns    sync.WaitGroup // counts the connections that the server has not closed yet
+	largeBodyBytes atomic.Int64   // the memory reserved for large bodies
+	smallBodyBytes atomic.Int64   // the memory reserved for small bodies
+	keepAliveOff   atomic.Bool    // each response closes its connection
+	bodyQueue      *bodyQueue
 
 	mu             sync.Mutex
 	openConns      map[*conn]struct{}
@@ -52,11 +50,10 @@ type conn struct {
 	rawConn                    net.Conn     // the accepted connection without wrappers; safe for concurrent reads
 	socket                     *socket.Conn // the accepted connection, accessed with raw system calls; nil unless it uses TCP
 	listener                   *listener
-	receivedData               bool         // the client has sent at least one byte
-	sawEOF                     bool         // the client has closed its side of the connection
-	lastFullyReadRequestNumber uint64       // the number of the last request whose body was read completely
-	lastStatus                 atomic.Int64 // the status of the previous response, or 0
-	clientMayStillBeSending    atomic.Bool  // the client may still be sending its last request
+	receivedData               bool        // the client has sent at least one byte
+	sawEOF                     bool        // the client has closed its side of the connection
+	lastFullyReadRequestNumber uint64      // the number of the last request whose body was read completely
+	clientMayStillBeSending    atomic.Bool // the client may still be sending its last request
 	closeOnce                  sync.Once
 
 	overConnLimit bool         // the connection exceeds MaxConns, so its request is refused
@@ -64,8 +61,8 @@ type conn struct {
 	reservedMemory
 }
 
-func newListener(l net.Listener, s *Server, stopping <-chan struct{}) *listener {
-	return &listener{Listener: l, server: s, stopping: stopping, openConns: map[*conn]struct{}{}, streamingConns: map[*conn]struct{}{}}
+func newListener(l net.Listener, s *Server) *listener {
+	return &listener{Listener: l, server: s, bodyQueue: newBodyQueue(), openConns: map[*conn]struct{}{}, streamingConns: map[*conn]struct{}{}}
 }
 
 // Accept implements net.Listener.
@@ -152,7 +149,6 @@ func (c *conn) Read(p []byte) (int, error) {
 // Close implements net.Conn. The server calls it when it is done with the connection.
 func (c *conn) Close() error {
 	c.closeOnce.Do(func() {
-		c.listener.refusedClients.recordClose(c)
 		half, ok := c.rawConn.(interface{ CloseWrite() error })
 		if ok && c.clientMayStillBeSending.Load() && half.CloseWrite() == nil {
 			go c.lingerAndClose()
@@ -168,10 +164,10 @@ func (c *conn) Close() error {
 // server may be reading too, so it uses rawConn, which is safe for concurrent reads.
 func (c *conn) lingerAndClose() {
 	defer c.closeNow()
-	if c.rawConn.SetReadDeadline(time.Now().Add(maxPause+lingerTimeout)) != nil || !c.discardPart() {
+	if c.rawConn.SetReadDeadline(time.Now().Add(bodyQueueTimeout+lingerTimeout)) != nil || !c.discardPart() {
 		return
 	}
-	c.listener.pause(discardedPartBytes)
+	_ = c.listener.bodyQueue.wait(discardedPartBytes) // Even after a timeout, the client must be able to read its response.
 	for c.discardPart() {
 		runtime.Gosched()
 	}

@@ -3,6 +3,7 @@
 //   - deadlines that are extended while a slow client makes progress;
 //   - a lingering close, so that a client that is refused while sending can read the response;
 //   - limits on the number of connections and on the total memory for bodies;
+//   - a queue for bodies, so that a flood of them does not starve other work;
 //   - a shutdown that closes every connection;
 //   - retries of accept when file descriptors run out.
 package httpserver
@@ -60,7 +61,7 @@ type Server struct {
 // Run serves clients on l until ctx ends. It then gives requests in progress DrainTimeout to finish, calls abort, which
 // must cancel the remaining requests, and closes every connection.
 func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
-	server, conns := s.newFastHTTPServer(), newListener(l, s, ctx.Done())
+	server, conns := s.newFastHTTPServer(), newListener(l, s)
 	if down, _ := ctx.Value(shutdownKey{}).(shutdown); down.delay > 0 {
 		defer context.AfterFunc(down.signal, func() { conns.keepAliveOff.Store(true) })()
 	}

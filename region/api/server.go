@@ -52,6 +52,9 @@ func readErrorProblem(err error) *problem {
 	if errors.Is(err, httpserver.ErrTooManyConns) {
 		return problemBusy.withDetail("Nothing was done: the region has too many connections. Try again in a second, here or in another region.")
 	}
+	if errors.Is(err, httpserver.ErrBodyQueueTimeout) {
+		return problemBusy.withDetail("Nothing was done: the region receives more data than it can read. Try again in a second, here or in another region.")
+	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return problemRequestTimeout.withDetail("Send the request again on a new connection, without pauses and at 1 KiB/s at least.")
 	}

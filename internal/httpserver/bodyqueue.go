@@ -1,0 +1,74 @@
+package httpserver
+
+import (
+	"errors"
+	"io"
+	"runtime"
+	"time"
+
+	"github.com/valyala/fasthttp"
+)
+
+// ErrBodyQueueTimeout means that a request has waited too long for the server to read the bodies of earlier requests.
+var ErrBodyQueueTimeout = errors.New("too many requests wait for their bodies to be read")
+
+const (
+	// bodyBytesPerYield is how many bytes take one processor a few milliseconds to read, decrypt and parse.
+	bodyBytesPerYield = 1 << 20
+	// bodyQueueTimeout is below a third of a router's timeout, so that a router can still retry a write in another region.
+	bodyQueueTimeout = 3 * time.Second
+)
+
+// bodyQueue admits request bodies in the order of their arrival, and lets all other runnable goroutines run after every
+// few of them.
+//
+// Go has no priorities. With thousands of runnable requests, a goroutine waits for seconds each time that it wakes up,
+// and a commit wakes up several times. Requests that wait here are not runnable, so commits, replication and small
+// requests continue however slow the processors are.
+type bodyQueue struct {
+	lock          chan struct{} // unlike a mutex, a channel is fair and allows a timeout
+	bytesPerYield int
+	admittedBytes int // since the last yield; guarded by lock
+}
+
+func newBodyQueue() *bodyQueue {
+	return &bodyQueue{lock: make(chan struct{}, 1), bytesPerYield: bodyBytesPerYield * runtime.GOMAXPROCS(0)}
+}
+
+// wait returns when a body with the given Content-Length may be read. A tiny body costs no more than its headers, and
+// does not wait. A large one counts as smallBodyLimit, because the memory budget admits few of them.
+func (q *bodyQueue) wait(length int) error {
+	if length == chunkedLength {
+		length = smallBodyLimit
+	}
+	if length <= MaxUnbudgetedBodyBytes {
+		return nil
+	}
+	select {
+	case q.lock <- struct{}{}:
+	case <-time.After(bodyQueueTimeout):
+		return ErrBodyQueueTimeout
+	}
+	if q.admittedBytes += min(length, smallBodyLimit); q.admittedBytes > q.bytesPerYield {
+		runtime.Gosched() // Later bodies wait for the lock meanwhile.
+		q.admittedBytes = 0
+	}
+	<-q.lock
+	return nil
+}
+
+// waitInBodyQueue returns when the body of req may be read. After a timeout it discards a small body, so that the
+// connection stays open: a new one, with its TLS handshake, would cost more. On a nil connection, it does not wait.
+func (c *conn) waitInBodyQueue(req *fasthttp.RequestCtx) error {
+	if c == nil {
+		return nil
+	}
+	length := req.Request.Header.ContentLength()
+	err := c.listener.bodyQueue.wait(length)
+	if err != nil && IsSmallBody(length) {
+		if _, readErr := io.Copy(io.Discard, req.RequestBodyStream()); readErr == nil {
+			_ = markBodyRead(req) // After an error the body counts as unread, which closes the connection.
+		}
+	}
+	return err
+}
