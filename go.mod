@@ -10,8 +10,8 @@ require (
 	github.com/Shopify/toxiproxy/v2 v2.13.0
 	github.com/anishathalye/porcupine v1.3.1
 	github.com/bits-and-blooms/bloom/v3 v3.7.3
-	github.com/chromedp/cdproto v0.162.10
-	github.com/chromedp/chromedp v0.25.2
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 	github.com/compose-spec/compose-go/v2 v2.18.0
 	github.com/creack/pty v1.1.25
 	github.com/dustin/go-humanize v1.1.0
