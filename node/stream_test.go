@@ -173,7 +173,7 @@ func (s *streamWorld) writeBigValues(t *testing.T, count int) {
 func (s *streamWorld) putBigValueIntoLastBlock(t *testing.T) {
 	t.Helper()
 	const blockBytes, margin = 4 << 20, 512 << 10
-	for {
+	for range 5 {
 		block, err := os.Stat(last(streamBlocks(t, s.w, "us")))
 		if err != nil {
 			t.Fatal(err)
@@ -183,6 +183,7 @@ func (s *streamWorld) putBigValueIntoLastBlock(t *testing.T) {
 		}
 		s.writeBigValues(t, bigBatch)
 	}
+	t.Fatal("the last block stays almost empty or full; have JetStream's blocks another size?")
 }
 
 // startWithSameEpoch starts us, and suspends the clients until both peers have confirmed its log. If a peer needed over

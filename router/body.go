@@ -30,7 +30,8 @@ func readBody(req *fasthttp.RequestCtx, route *contract.Route) ([]byte, *refusal
 	if err == nil {
 		return body, nil
 	}
-	if httpserver.BodyUnread(req) {
+	// Under overload, the TLS handshake of a new connection would cost more than discarding the body.
+	if httpserver.BodyUnread(req) && !errors.Is(err, httpserver.ErrBodyQueueTimeout) {
 		req.SetConnectionClose()
 	}
 	r := refusalForReadError(err)

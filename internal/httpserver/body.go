@@ -14,10 +14,22 @@ var ErrTooLarge = errors.New("the body is too large")
 // chunkedLength is the Content-Length that fasthttp reports for chunked encoding.
 const chunkedLength = -1
 
-// ReadBody appends the whole body of req to the empty buffer b. It returns ErrTooLarge for a body of more than limit
-// bytes, and ErrBodyQueueTimeout or ErrNoMemory if the server is overloaded. It keeps waiting as long as the client sends
-// at least minBytesPerSecond.
+// ReadBody waits behind the bodies of earlier requests, and then calls ReadBodyNow. After ErrBodyQueueTimeout the server
+// discards a body of up to 256 KiB, and keeps the connection.
 func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
+	length := req.Request.Header.ContentLength()
+	if c, ok := req.Conn().(*conn); ok && length <= limit {
+		if err := c.listener.bodyQueue.wait(length); err != nil {
+			return b, err
+		}
+	}
+	return ReadBodyNow(req, b, limit)
+}
+
+// ReadBodyNow appends the whole body of req to the empty buffer b. It returns ErrTooLarge for a body of more than limit
+// bytes, and ErrNoMemory if the memory budget is exhausted. It keeps waiting as long as the client sends at least
+// minBytesPerSecond.
+func ReadBodyNow(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	length, body := req.Request.Header.ContentLength(), req.RequestBodyStream()
 	if length > limit {
 		return b, ErrTooLarge
@@ -27,9 +39,6 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	}
 	c, _ := req.Conn().(*conn)
 	defer c.resetTransferTime() // A slow sender still gets its response.
-	if err := c.waitInBodyQueue(req); err != nil {
-		return b, err
-	}
 	need, final := 512, limit+1
 	if length >= 0 {
 		final = length + 1

@@ -2,11 +2,8 @@ package httpserver
 
 import (
 	"errors"
-	"io"
 	"runtime"
 	"time"
-
-	"github.com/valyala/fasthttp"
 )
 
 // ErrBodyQueueTimeout means that a request has waited too long for the server to read the bodies of earlier requests.
@@ -15,7 +12,7 @@ var ErrBodyQueueTimeout = errors.New("too many requests wait for their bodies to
 const (
 	// bodyBytesPerYield is how many bytes take one processor a few milliseconds to read, decrypt and parse.
 	bodyBytesPerYield = 1 << 20
-	// bodyQueueTimeout is below a third of a router's timeout, so that a router can still retry a write in another region.
+	// bodyQueueTimeout is below a third of a router's timeout, so that a router retries a write that timed out here.
 	bodyQueueTimeout = 3 * time.Second
 )
 
@@ -55,20 +52,4 @@ func (q *bodyQueue) wait(length int) error {
 	}
 	<-q.lock
 	return nil
-}
-
-// waitInBodyQueue returns when the body of req may be read. After a timeout it discards a small body, so that the
-// connection stays open: a new one, with its TLS handshake, would cost more. On a nil connection, it does not wait.
-func (c *conn) waitInBodyQueue(req *fasthttp.RequestCtx) error {
-	if c == nil {
-		return nil
-	}
-	length := req.Request.Header.ContentLength()
-	err := c.listener.bodyQueue.wait(length)
-	if err != nil && IsSmallBody(length) {
-		if _, readErr := io.Copy(io.Discard, req.RequestBodyStream()); readErr == nil {
-			_ = markBodyRead(req) // After an error the body counts as unread, which closes the connection.
-		}
-	}
-	return err
 }

@@ -18,11 +18,11 @@ import (
 )
 
 // readBodyOfLength calls ReadBody for a new connection whose request announces the given length.
-func readBodyOfLength(cs *listener, length int) error {
+func readBodyOfLength(cs *listener, length int, buffer []byte) error {
 	req := new(fasthttp.RequestCtx)
 	req.Init2(cs.wrap(&played{}), nil, true)
 	req.Request.SetBodyStream(http.NoBody, length)
-	_, err := ReadBody(req, make([]byte, 0, 1), 8<<20)
+	_, err := ReadBody(req, buffer, 8<<20)
 	return err
 }
 
@@ -34,11 +34,12 @@ func TestBodyQueue_LetsOtherGoroutinesRun(t *testing.T) {
 	var read, ended atomic.Int64
 	var all sync.WaitGroup
 	arrived := make(chan struct{})
+	buffer := make([]byte, 0, smallBodyLimit) // It stays empty. Allocations would make requests wait for the collector.
 	for range requests {
 		all.Go(func() {
 			<-arrived
 			defer ended.Add(1)
-			if err := readBodyOfLength(cs, length); err == nil {
+			if err := readBodyOfLength(cs, length, buffer); err == nil {
 				read.Add(1)
 			} else if !errors.Is(err, ErrBodyQueueTimeout) { // A stalled machine can cause the timeout.
 				t.Error(err)
@@ -67,23 +68,20 @@ func TestBodyQueue_RefusesAllButTinyBodiesAfterItsTimeout(t *testing.T) {
 				want, wantWait = ErrBodyQueueTimeout, 3*time.Second
 			}
 			began := time.Now()
-			if err := readBodyOfLength(cs, length); !errors.Is(err, want) || time.Since(began) != wantWait {
+			if err := readBodyOfLength(cs, length, nil); !errors.Is(err, want) || time.Since(began) != wantWait {
 				t.Errorf("a body of length %d got %v after %v, want %v after %v", length, err, time.Since(began), want, wantWait)
 			}
 		}
 	})
 }
 
-// A small body is discarded, so that its connection serves the next request. A large one is not worth reading.
+// fasthttp discards a small body, so that its connection serves the next request. A large one is not worth reading.
 func TestBodyQueue_KeepsTheConnectionOfASmallBody(t *testing.T) {
 	for length, want := range map[int][]int{64 << 10: {503, 200}, 1 << 20: {503}} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &Server{MemoryBudget: DefaultMemoryBudget, MaxHeaderBytes: MaxHeaderBytes, Handler: func(req *fasthttp.RequestCtx) {
 				if _, err := ReadBody(req, nil, 8<<20); err != nil {
 					req.SetStatusCode(http.StatusServiceUnavailable)
-				}
-				if BodyUnread(req) {
-					req.SetConnectionClose()
 				}
 			}}
 			const put = "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s"

@@ -16,7 +16,11 @@ func (c *httpCall) readBody(limit int) error {
 	if err != nil {
 		return err
 	}
-	c.body, err = httpserver.ReadBody(c.req, c.body, limit)
+	read := httpserver.ReadBody
+	if c.route.Kind == contract.PeerRequest || c.route.Kind == contract.PeerBatch {
+		read = httpserver.ReadBodyNow // The peer's timeout leaves no time for waiting behind clients.
+	}
+	c.body, err = read(c.req, c.body, limit)
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return problemTooLarge.withDetail("Send at most %d bytes.", limit)
