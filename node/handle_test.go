@@ -160,7 +160,12 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	if a := w.Do(t, "us", "PUT", handle, `{"claimant":"ada"}`); a.Status != 201 {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
-	w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=10") // the claim may be in the log of a successor
+	regiontest.Eventually(t, regiontest.Timeout, func() string { // the claim may be in the log of a successor
+		if a := w.Do(t, "us", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=10"); a.Status != 200 {
+			return fmt.Sprintf("no peer has the log of us: %d %s", a.Status, a.Body)
+		}
+		return ""
+	})
 	var clients []func(context.Context)
 	for _, query := range []string{"", "?consistency=eventual"} {
 		clients = append(clients, func(ctx context.Context) {
