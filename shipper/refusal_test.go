@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/shipper"
 )
 
@@ -78,6 +79,35 @@ func TestShipper_RebuildsAStreamThatTakesNoMore(t *testing.T) {
 		if tail, err := l.Tail(t.Context()); err != nil || tail.FirstSeqAtCreation != first {
 			t.Errorf("after %d refusals the stream was begun with %d, %v; want %d", refusals, tail.FirstSeqAtCreation, err, first)
 		}
+	}
+}
+
+// restartingStream is a cluster that loses a publish, is down for one check, and loses another publish while it starts.
+type restartingStream struct {
+	stuckStream
+	wasDown atomic.Bool
+}
+
+func (s *restartingStream) Tail(ctx context.Context) (stream.Tail, error) {
+	if s.refusals.Load() == 1 && !s.wasDown.Swap(true) {
+		return stream.Tail{}, stream.ErrNoQuorum
+	}
+	return s.Stream.Tail(ctx)
+}
+
+func TestShipper_DoesNotRebuildAStreamThatRestarts(t *testing.T) {
+	l := openLog(t, serve(t, t.TempDir()), us)
+	cluster := &restartingStream{stuckStream: stuckStream{Stream: l}}
+	o := newOutbox(us)
+	o.commit(10)
+	s := start(t, o, cluster, us)
+	awaitStream(t, l, o, 1, 10)
+	cluster.refusals.Store(2)
+	s.commits <- o.commit(1)[0]
+	awaitStream(t, l, o, 1, 11)
+	s.stop()
+	if text := s.log.String(); !cluster.wasDown.Load() || strings.Contains(text, "it accepts no entries") {
+		t.Errorf("the stream was down: %t, want true and no rebuild:\n%s", cluster.wasDown.Load(), text)
 	}
 }
 

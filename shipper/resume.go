@@ -17,6 +17,7 @@ type streamDefect struct{ cause, description string }
 func (s *Shipper) checkAndRepairStream(ctx context.Context, suspectSeq uint64) (uint64, error) {
 	tail, err := s.log.Stream.Tail(ctx)
 	if err != nil {
+		s.publishFailures = 0 // The outage explains the earlier failures, so they are no reason to rebuild the stream.
 		return 0, err
 	}
 	nextSeqAtTail := s.nextSeq // Each read of the outbox may publish entries beyond tail.

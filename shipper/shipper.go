@@ -34,7 +34,7 @@ type Shipper struct {
 	nextSeqHighWater  uint64        // highest value of nextSeq so far
 	rebuildReason     *streamDefect // reason for the rebuild in progress, or nil
 	failedPublishSeq  uint64        // first entry of the last publish that failed
-	publishFailures   int           // number of consecutive failed publishes at failedPublishSeq
+	publishFailures   int           // number of failed publishes at failedPublishSeq since the stream was last unreachable
 	consecutiveErrors int           // number of consecutive errors of any kind
 	backoff           time.Duration
 

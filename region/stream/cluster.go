@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ErrNoQuorum means that a majority of the stream's replicas is unavailable. The stream resumes when they return.
-var ErrNoQuorum = errors.New("most replicas of the stream are missing")
+// ErrNoQuorum means that the stream has no leader, or that most of its replicas are unavailable. It resumes by itself.
+var ErrNoQuorum = errors.New("the stream has no quorum")
 
 // ClusterConfig describes the NATS cluster that keeps a region's stream.
 type ClusterConfig struct {

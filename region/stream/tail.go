@@ -63,17 +63,17 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	if replicas <= 1 || c == nil {
 		return nil
 	}
-	alive := 0
-	if c.Leader != "" {
-		alive++
+	if c.Leader == "" {
+		return fmt.Errorf("%w: its replicas have elected no leader", ErrNoQuorum)
 	}
+	alive := 1
 	for _, r := range c.Replicas {
 		if !r.Offline && r.Active < replicaTimeout {
 			alive++
 		}
 	}
-	if c.Leader == "" || alive <= replicas/2 {
-		return fmt.Errorf("%w: %d of %d are there", ErrNoQuorum, alive, replicas)
+	if alive <= replicas/2 {
+		return fmt.Errorf("%w: %d of its %d replicas are available", ErrNoQuorum, alive, replicas)
 	}
 	return nil
 }
