@@ -20,8 +20,8 @@ const (
 // few of them.
 //
 // Go has no priorities. With thousands of runnable requests, a goroutine waits for seconds each time that it wakes up,
-// and a commit wakes up several times. Requests that wait here are not runnable, so commits, replication and small
-// requests continue however slow the processors are.
+// and a commit wakes up several times. Requests that wait here are not runnable, so they do not delay commits,
+// replication or small requests. Small requests are not queued, so a flood of them can still cause such delays.
 type bodyQueue struct {
 	lock          chan struct{} // unlike a mutex, a channel is fair and allows a timeout
 	bytesPerYield int
