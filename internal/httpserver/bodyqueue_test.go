@@ -82,6 +82,7 @@ func TestBodyQueue_KeepsTheConnectionOfASmallBody(t *testing.T) {
 			s := &Server{MemoryBudget: DefaultMemoryBudget, MaxHeaderBytes: MaxHeaderBytes, Handler: func(req *fasthttp.RequestCtx) {
 				if _, err := ReadBody(req, nil, 8<<20); err != nil {
 					req.SetStatusCode(http.StatusServiceUnavailable)
+					LingerIfBodyUnread(req)
 				}
 			}}
 			const put = "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s"
@@ -91,8 +92,12 @@ func TestBodyQueue_KeepsTheConnectionOfASmallBody(t *testing.T) {
 			cs.activeConns.Add(1)
 			server := s.newFastHTTPServer()
 			server.NoDefaultDate = true // The goroutine that updates the date never ends.
-			if err := server.ServeConn(cs.wrap(client)); err != nil {
+			c := cs.wrap(client)
+			if err := server.ServeConn(c); err != nil {
 				t.Fatal(err)
+			}
+			if lingers := c.clientMayStillBeSending.Load(); lingers != (len(want) == 1) {
+				t.Errorf("after a body of %d bytes, the close lingers: %t", length, lingers)
 			}
 			var got []int
 			for responses := bufio.NewReader(&client.out); ; {

@@ -62,6 +62,7 @@ func (cs *listener) evictIdle() bool {
 func (c *conn) onStateChange(state fasthttp.ConnState) {
 	if c.releaseMemory(state); state == fasthttp.StateIdle {
 		c.idleSince.Store(time.Now().UnixNano())
+		c.clientMayStillBeSending.Store(false) // fasthttp keeps a connection only if it has discarded the rest of the body.
 	} else {
 		c.idleSince.Store(0)
 	}
