@@ -137,7 +137,7 @@ func cleanRoot(t *testing.T, regions ...string) string {
 // Any other class would make the region ship immediately. The checker must recognise the loss of disks without them.
 func TestLoss_OfDelayedClassesOnly(t *testing.T) {
 	root := cleanRoot(t, "us", "eu", "ap")
-	err := run(t.Context(), t.Output(), root, "loss", "-fault", "destroyed", "-delayed", "-rounds", "2", "-rate", "200", "-out", "docs")
+	err := run(t.Context(), t.Output(), root, "loss", "-fault", "destroyed", "-rounds", "2", "-rate", "200", "-out", "docs")
 	if err != nil && !strings.Contains(err.Error(), "hold") {
 		t.Fatal(err)
 	}
@@ -148,12 +148,12 @@ func TestLoss_OfDelayedClassesOnly(t *testing.T) {
 	noneButOfSpeed(t, record)
 	var classes []string
 	for _, row := range record.Tables[0].Rows {
-		if row[1] == "local-only" {
+		if row[1] == "delayed" {
 			classes = append(classes, row[2])
 		}
 	}
 	if got := strings.Join(classes, " "); got != "profile prefs" {
-		t.Errorf("the local-only round has the classes %q", got)
+		t.Errorf("the delayed round has the classes %q", got)
 	}
 	for _, row := range record.Tables[2].Rows { // A loss of disks that is not recognised violates the property "ledgers".
 		if violations := row[len(row)-1]; violations != "0" {

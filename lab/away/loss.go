@@ -11,7 +11,6 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/gen"
-	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -45,7 +44,6 @@ func DataLossExperiment() experiment.Experiment {
 			&cli.StringSliceFlag{Name: "fault", Value: []string{faultKilled, faultDestroyed}, Usage: "what happens to a region: killed or destroyed; repeatable"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "operations per second on the routers"},
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
-			&cli.BoolFlag{Name: "delayed", Usage: "write only profiles and prefs, whose shipping may be delayed, in the first half of the rounds with destroyed disks"},
 			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(maxFaultDelay + maxDowntime)},
 		},
 		ShortRunFlags:        map[string]string{"rounds": "2", "rate": "300"},
@@ -92,8 +90,6 @@ func validateLossFlags(l *experiment.Lab) error {
 		return fmt.Errorf("rate: %v operations per second: want more than 0", l.Float("rate"))
 	case region != "" && !slices.Contains(names, region):
 		return fmt.Errorf("unknown region %q: the regions are %s", region, strings.Join(names, ", "))
-	case l.Bool("delayed") && (l.Int("rounds") < 2 || !slices.Contains(l.StringSlice("fault"), faultDestroyed)):
-		return fmt.Errorf("-delayed needs the fault %s and at least two rounds", faultDestroyed)
 	case len(names) < 2:
 		return errors.New("it needs at least two regions")
 	}
@@ -107,8 +103,6 @@ type DataLossResult struct {
 	AckedWrites  map[WriteKind]AckedWriteStats  `json:"own_acks"` // writes that the failed regions acknowledged before their faults
 	HistoryCheck *experiment.HistoryCheckResult `json:"told"`
 
-	hasDelayedLoad bool // true if the local-only rounds have only profiles and prefs
-
 	CasesWithoutPeerAckedWrite int `json:"unchecked"` // number of (round, region, data class) combinations that had no peer-acknowledged write to check
 }
 
@@ -121,14 +115,13 @@ type DataLossRound struct {
 	CorruptedLogComparison EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
 	AckedWrites            AckedWriteStats `json:"own_acks"` // writes that the region acknowledged before the fault
 
-	// LocalOnly omits what makes a region ship even profiles and prefs without delay: X-Ack: peer, stock, handles and routers.
-	LocalOnly bool                          `json:"local_only"`
+	Load      lossLoad                      `json:"load"`
 	byKind    map[WriteKind]AckedWriteStats // the parts of AckedWrites
 	sequences []*writeSequence
 }
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *DataLossResult, err error) {
-	f = &DataLossResult{Fault: fault, Rounds: make([]DataLossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}, hasDelayedLoad: w.Bool("delayed")}
+	f = &DataLossResult{Fault: fault, Rounds: make([]DataLossRound, w.Int("rounds")), AckedWrites: map[WriteKind]AckedWriteStats{}}
 	regions := w.Topology.RegionNames()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
@@ -137,13 +130,13 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *D
 	if fault == faultDestroyed {
 		w.RegionsLosingDisks = nil
 	}
-	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, dataLossLoadConfigs(w, fault, false)[0], func(recording experiment.HistoryRecording) error {
+	f.HistoryCheck, err = w.RecordAndCheckHistory(ctx, mixedLoad.configs(w, fault)[0], func(recording experiment.HistoryRecording) error {
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
 			f.Rounds[i].Outage = randomOutage(w.Seed(), i, strings.TrimSuffix(fault, "ed"), regions...)
-			f.Rounds[i].LocalOnly = fault == faultDestroyed && i < len(f.Rounds)/2
-			if err := f.Rounds[i].run(ctx, w, recording, i, dataLossLoadConfigs(w, fault, f.Rounds[i].LocalOnly)); err != nil {
+			f.Rounds[i].Load = loadOfRound(fault, i, len(f.Rounds))
+			if err := f.Rounds[i].run(ctx, w, recording, i, f.Rounds[i].Load.configs(w, fault)); err != nil {
 				return err
 			}
 			bar.Step()
@@ -158,27 +151,6 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *D
 		f.countAckedAndLostWrites(f.HistoryCheck.History, f.HistoryCheck.LostWrites)
 	}
 	return f, err
-}
-
-// dataLossLoadConfigs returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
-// X-Ack: peer. Each direct load sends 50 writes per second to each region. With localOnly, the first load also goes
-// directly to the regions and has no handles, and the last has X-Ack: local. With the flag -delayed, all three then have
-// only profiles and prefs.
-func dataLossLoadConfigs(w *experiment.World, fault string, localOnly bool) []gen.Config {
-	routers := w.NewLoadConfig("loss-"+fault, workload.MixWithHandles)
-	alone := w.NewLoadConfig("loss-"+fault, workload.DefaultMix)
-	alone.Targets, alone.Regions, alone.Workload.ReadPercent = gen.RegionEndpoints(w.Topology), nil, 0
-	alone.OpsPerSecond, alone.AckLevel = float64(50*len(alone.Targets)), ackLocal
-	if localOnly {
-		if w.Bool("delayed") {
-			alone.Workload.Mix = w.NewLoadConfig("", "profile=50,prefs=50").Workload.Mix
-		}
-		routers.Targets, routers.Workload.Mix = alone.Targets, alone.Workload.Mix
-		return []gen.Config{routers, alone, alone}
-	}
-	both := alone
-	both.Workload.Mix, both.AckLevel = w.NewLoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, ackPeer
-	return []gen.Config{routers, alone, both}
 }
 
 // run injects and heals the round's fault under load. It then checks that all regions have the log entries that the

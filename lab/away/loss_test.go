@@ -1,6 +1,7 @@
 package away
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -96,9 +97,33 @@ func TestSequence_LosesItsLastWrites(t *testing.T) {
 	}
 }
 
+// A region still responds while its fault is injected.
+func TestSequence_AgesCountToTheLastResponse(t *testing.T) {
+	injected := time.Now()
+	text := &writeSequence{kind: WriteKind{textClass, ackLocal}, ackedAt: []time.Time{injected.Add(2)}}
+	stock := &writeSequence{kind: WriteKind{stockClass, ackLocal}, ackedAt: []time.Time{injected.Add(7)}, survived: 1}
+	f := &DataLossResult{AckedWrites: map[WriteKind]AckedWriteStats{}}
+	f.countSequences(&DataLossRound{Outage: Outage{FailedAt: injected}, sequences: []*writeSequence{text, stock}})
+	if got, want := f.AckedWrites[text.kind], (AckedWriteStats{1, 1, 5}); got != want {
+		t.Errorf("got %#v, want %#v", got, want)
+	}
+}
+
+func TestLoss_GivesEachLoadAThirdOfTheDestroyedDisks(t *testing.T) {
+	for fault, want := range map[string]string{faultDestroyed: "[delayed local-only delayed local-only mixed mixed]", faultKilled: "[mixed mixed mixed mixed mixed mixed]"} {
+		var loads []lossLoad
+		for i := range 6 {
+			loads = append(loads, loadOfRound(fault, i, 6))
+		}
+		if got := fmt.Sprint(loads); got != want {
+			t.Errorf("%s: got %s, want %s", fault, got, want)
+		}
+	}
+}
+
 func TestLoss_GivesTheLedgerEveryClassOfAllLoads(t *testing.T) {
 	f := losses()
-	f.Rounds = append(f.Rounds, DataLossRound{LocalOnly: true}, DataLossRound{LocalOnly: true})
+	f.Rounds = append(f.Rounds, DataLossRound{Load: localLoad}, DataLossRound{Load: delayedLoad})
 	for _, k := range allWriteKinds() {
 		f.add(&f.Rounds[0], k, AckedWriteStats{Total: 2})
 		if k.Ack == ackLocal && k.Class != stockClass {
@@ -109,6 +134,6 @@ func TestLoss_GivesTheLedgerEveryClassOfAllLoads(t *testing.T) {
 	r := buildDataLossReport([]*DataLossResult{f})
 	r.Name = "loss"
 	if page := string(report.RenderLedger(r)); strings.Count(page, "[0 of 2]") != 9 || strings.Count(page, "[1 of 9, 14.6 ms]") != 5 {
-		t.Errorf("want five sums of both loads, and nine figures of the mixed load alone, in\n%s", page)
+		t.Errorf("want five sums of all loads, and nine figures of the mixed load alone, in\n%s", page)
 	}
 }

@@ -14,23 +14,21 @@ import (
 )
 
 const lossMethod = `In each round a random region fails under load at a random moment, and restarts some seconds later. A killed region keeps its disks, and a destroyed one
-loses its database and log. A write is lost if the region acknowledged it and no region has it afterwards. Its age is the time from the acknowledgement to the failure.
+loses its database and log. A write is lost if the region acknowledged it and no region has it afterwards. Its age is the time from its acknowledgement to the region's last one, or to the start of the fault if that is later.
 Texts and stocks are counted by their final values. The other classes are checked against the client history.
 Removals of tags and fields can be lost like other writes, but are not counted, because the history does not show whether a removal changed anything.
 
 The mixed load has all classes, with X-Ack: local and X-Ack: peer, and mostly passes through routers. It hides the cost of delayed shipping, because X-Ack: peer, stock,
-handles and waits for a version vector all make a region ship immediately. The first half of the rounds with destroyed disks therefore has a local-only load, without any of these.
-Its counters, sets and texts are never delayed, and take earlier entries with them. A load of only profiles and prefs can lose all writes of its last 10 ms.
+handles and waits for a version vector all make a region ship immediately. A third of the rounds with destroyed disks therefore has a local-only load, without any of these.
+Its counters, sets and texts are never delayed, and take earlier entries with them. Another third has the delayed load, which has only profiles and prefs.
 
 The links stay up. Bytes that the region has written to a socket still arrive, including those that toxiproxy is delaying, as packets on a real link would.
 A failure that also drops those bytes loses up to a link's one-way delay more. A region that is cut off first loses all writes since the cut.`
 
-const delayedLoadMethod = "\n\nThis run has the flag -delayed, so its local-only load has no counters, sets or texts."
-
 func buildDataLossReport(findings []*DataLossResult) *report.Record {
 	r := &report.Record{Title: "Writes lost when a region is killed or destroyed", Description: lossMethod, RawData: findings}
 	classes := report.Table{
-		Caption: "The writes that the failed region had acknowledged, by load and without removals of tags and fields. The claims cover both loads.",
+		Caption: "The writes that the failed region had acknowledged, by load and without removals of tags and fields. The claims cover all loads.",
 		Header:  []string{"fault", "load", "class", "X-Ack", "acknowledged", "lost", "oldest lost ms"},
 	}
 	spread := report.Table{
@@ -46,11 +44,9 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 		for i, x := range f.Rounds {
 			rounds.Add(f.Fault, i+1, x.Region, formatSeconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.AckedWrites.Lost, fmt.Sprintf("%.1f", x.AckedWrites.oldestLostMillis()), x.LogComparison.Missing)
 		}
-		if f.hasDelayedLoad {
-			r.Description = lossMethod + delayedLoadMethod
+		for _, load := range []lossLoad{delayedLoad, localLoad, mixedLoad} {
+			f.addLoadRows(&classes, &spread, load)
 		}
-		f.addLoadRows(&classes, &spread, "local-only", true)
-		f.addLoadRows(&classes, &spread, "mixed", false)
 		back.Curves = append(back.Curves, report.NumberedCurve(f.Fault+" serves", f.Rounds, recoverySeconds), report.NumberedCurve(f.Fault+" converged", f.Rounds, convergenceSeconds))
 		gone.Curves = append(gone.Curves, report.NumberedCurve(f.Fault, f.Rounds, oldestLostMillis))
 		f.HistoryCheck.AddConsistencyRows(&properties, f.Fault)
@@ -63,8 +59,8 @@ func buildDataLossReport(findings []*DataLossResult) *report.Record {
 }
 
 // addLoadRows summarises the rounds with one kind of load, if there are any.
-func (f *DataLossResult) addLoadRows(classes, spread *report.Table, load string, localOnly bool) {
-	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(r DataLossRound) bool { return r.LocalOnly != localOnly })
+func (f *DataLossResult) addLoadRows(classes, spread *report.Table, load lossLoad) {
+	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(r DataLossRound) bool { return r.Load != load })
 	if len(rounds) == 0 {
 		return
 	}

@@ -70,23 +70,37 @@ func (f *DataLossResult) countAckedAndLostWrites(h *history.History, lostWrites 
 		r := &h.Records[i]
 		if x, at := f.roundOf(h, r); isCountedWrite(r) && r.ServedBy == x.Region && !at.After(x.InjectedAt) {
 			f.add(x, writeKindOf(r), AckedWriteStats{Total: 1})
-			if at.After(x.FailedAt) { // The region was still responding.
-				x.FailedAt = at
-			}
+			x.noteResponse(at)
 		}
+	}
+	for i := range f.Rounds {
+		f.countSequences(&f.Rounds[i])
 	}
 	for _, lost := range lostWrites {
 		if x, at := f.roundOf(h, &lost.Record); isCountedWrite(&lost.Record) {
 			f.add(x, writeKindOf(&lost.Record), AckedWriteStats{Lost: 1, OldestLostAge: max(lost.AgeAtLoss, x.FailedAt.Sub(at))})
 		}
 	}
-	for i := range f.Rounds {
-		x := &f.Rounds[i]
-		for _, s := range x.sequences {
-			f.add(x, s.kind, s.stats(x.FailedAt))
+	f.CasesWithoutPeerAckedWrite = f.countUncoveredCases(h)
+}
+
+// countSequences counts the writes that the sequences of a round had acknowledged, and those that they lost.
+func (f *DataLossResult) countSequences(round *DataLossRound) {
+	for _, s := range round.sequences {
+		for _, at := range s.ackedAt {
+			round.noteResponse(at)
 		}
 	}
-	f.CasesWithoutPeerAckedWrite = f.countUncoveredCases(h)
+	for _, s := range round.sequences {
+		f.add(round, s.kind, s.stats(round.FailedAt))
+	}
+}
+
+// noteResponse advances the time of the failure to that of a response, because injecting a fault takes a while.
+func (r *DataLossRound) noteResponse(at time.Time) {
+	if at.After(r.FailedAt) {
+		r.FailedAt = at
+	}
 }
 
 // isCountedWrite reports whether r is an acknowledged write whose loss the checker would report. The removal of a tag
@@ -112,7 +126,7 @@ func (f *DataLossResult) countUncoveredCases(h *history.History) (cases int) {
 		}
 	}
 	for _, x := range f.Rounds {
-		if !x.LocalOnly {
+		if x.Load == mixedLoad {
 			cases += len(h.InitialLedgers) * (len(workload.DefaultClasses()) + 1)
 		}
 	}

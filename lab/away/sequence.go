@@ -31,14 +31,7 @@ const (
 
 // prepareSequences creates the sequences of the round with index i, and their stocks in all regions.
 func (r *DataLossRound) prepareSequences(ctx context.Context, w *experiment.World, i int) error {
-	kinds := []WriteKind{{textClass, ackLocal}, {textClass, ackPeer}, {stockClass, ackLocal}, {stockClass, ackPeer}}
-	switch {
-	case r.LocalOnly && w.Bool("delayed"):
-		kinds = nil
-	case r.LocalOnly:
-		kinds = kinds[:1]
-	}
-	for _, kind := range kinds {
+	for _, kind := range r.Load.sequenceKinds() {
 		s := &writeSequence{kind: kind, key: fmt.Sprintf("sequence-%s-%d-%d-%s", r.Fault, w.Seed(), i, kind.Ack)}
 		if r.sequences = append(r.sequences, s); kind.Class != stockClass {
 			continue
@@ -98,7 +91,7 @@ func (s *writeSequence) countSurvivors(ctx context.Context, from *client.Client)
 func (s *writeSequence) stats(failedAt time.Time) AckedWriteStats {
 	a := AckedWriteStats{Total: len(s.ackedAt), Lost: max(0, len(s.ackedAt)-s.survived)}
 	if a.Lost > 0 {
-		a.OldestLostAge = max(0, failedAt.Sub(s.ackedAt[s.survived]))
+		a.OldestLostAge = failedAt.Sub(s.ackedAt[s.survived])
 	}
 	return a
 }

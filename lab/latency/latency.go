@@ -6,7 +6,8 @@
 //	            ─▶ C: a handle that C owns             and stored by a peer
 //	            ─▶ C ─link─▶ O: a handle that O owns   committed and stored there, then shown in C
 //
-// Each client writes sequentially at a low rate, so the results reflect network distance rather than load.
+// Each client writes sequentially, and all clients run at once. On a slow machine, local writes therefore also wait for
+// processors.
 package latency
 
 import (

@@ -16,9 +16,8 @@ const ledgerPage = "# Consistency ledger\n\n" +
 	"The recovery point (RPO) counts the failed region's acknowledged writes that were lost, with the age of the oldest. " +
 	"Removals of tags and fields can be lost too, but are not counted. " +
 	"Bytes already sent still arrive. A region that is cut off before its disks are destroyed loses all writes since the cut.\n\n" +
-	"The measured loads have counters, sets and texts, which are shipped at once and take earlier writes with them. " +
-	"A load of only profiles and prefs can lose its last 10 ms.\n\n" +
-	"Latencies are medians under light load, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
+	"A third of the rounds with destroyed disks have only profiles and prefs, whose shipping may wait 10 ms.\n\n" +
+	"Latencies are medians of concurrent clients that each write at most 100 times a second, from the fastest region to the slowest. A cross-region write has `X-Ack: peer`, or claims a handle. " +
 	"[Performance](performance.md) has latencies under heavy load.\n\n" +
 	"## Why these models\n\n" +
 	"A write that is acknowledged within milliseconds cannot have reached another continent. No merge rule protects it from destroyed disks, even where a run lost none; " +
