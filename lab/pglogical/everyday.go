@@ -35,12 +35,16 @@ func (d *fixedRateResult) cpuMillisPerWrite() float64 {
 	return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes))
 }
 
-// measureTypicalRates measures a system at each of the typicalWriteRates.
+// measureTypicalRates measures a system at each of the typicalWriteRates. It fails if the system has stopped
+// replicating, which would lower its cost.
 func (t *benchmark) measureTypicalRates(ctx context.Context, r turn) error {
 	for _, rate := range typicalWriteRates {
 		if err := t.measureAtRate(ctx, &fixedRateResult{System: r.system, Round: r.round, Rate: rate}, r); err != nil {
 			return err
 		}
+	}
+	if err := awaitReplication(ctx, r, t.BaseTopology().RegionNames()); err != nil {
+		return fmt.Errorf("wait for replication: %w", err)
 	}
 	return nil
 }

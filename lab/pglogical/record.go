@@ -209,16 +209,20 @@ func (c *comparison) chart(title string, y report.Axis, figure func(*measurement
 	return chart
 }
 
-// assertReplicated adds the claims that Pangea acknowledged and replicated all writes.
+// assertReplicated adds the claims that Pangea acknowledged and replicated all writes, and that the mesh replicated
+// too. A mesh that stops replicating is several times as fast, and no fair baseline.
 func (c *comparison) assertReplicated(r *report.Record) {
-	late, failed, differing := 0, map[string]uint64{}, map[string]int{}
+	late, stalled, failed, differing := 0, 0, map[string]uint64{}, map[string]int{}
 	for _, m := range slices.Concat(c.Rounds, c.Search) {
 		failed[m.System] += m.Failed
 		differing[m.System] += m.DifferingKeys
 		if m.System == pangeaName && !m.DrainedInTime() {
 			late++
+		} else if m.System == baselineName && m.DrainTime < 0 {
+			stalled++
 		}
 	}
+	r.AssertTiming(stalled == 0, baselineName+" finishes replicating after each load", "%d loads timed out", stalled)
 	r.AssertSpeed(late == 0, fmt.Sprintf("all regions of Pangea have all writes %v after each load", load.MaxDrainTime), "%d loads took longer", late)
 	load.AssertNoFailures(r, failed[pangeaName])
 	r.Assert(differing[pangeaName] == 0, "no key of Pangea differs in the end", "%d keys; %d of %s", differing[pangeaName], differing[baselineName], baselineName)

@@ -80,6 +80,13 @@ func TestComparison_EverydayRates(t *testing.T) {
 	}
 }
 
+func TestComparison_NeedsAMeshThatReplicates(t *testing.T) {
+	mesh := measured(baselineName, 1, 1, 500, 1)
+	mesh.DrainTime = -1
+	r := buildRecord(&comparison{RoundCount: 1, Rounds: []*measurement{measured(pangeaName, 1, 1, 300, 1), mesh}})
+	reporttest.WantFailedClaims(t, r, "with direct connections, pglogical finishes replicating after each load")
+}
+
 func TestComparison_ShowsBothNetworks(t *testing.T) {
 	on := func(links bool, meshRate float64) *comparison {
 		mesh := measured(baselineName, 1, 1, meshRate, 1)
