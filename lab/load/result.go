@@ -55,8 +55,9 @@ type LinkStats struct {
 // ProcessUsage holds the CPU and memory use of one process.
 type ProcessUsage struct {
 	Name     string       `json:"name"`
-	CPUCores float64      `json:"cpu"` // average cores used in the last two thirds of the trial
-	RSS      trend.Series `json:"rss"` // resident memory in bytes
+	CPUCores float64      `json:"cpu"`      // average cores used in the last two thirds of the trial
+	RSS      trend.Series `json:"rss"`      // resident memory in bytes
+	PeakRSS  float64      `json:"peak_rss"` // the highest sample, including those of the warm-up
 }
 
 // IsRegion reports whether the process is a region.

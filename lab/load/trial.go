@@ -122,6 +122,6 @@ func (t *Trial) addResults(responses ResponseStats, m *meter.Meter) {
 	}
 	for i, p := range all.Processes {
 		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Elapsed, time.Nanosecond).Seconds()
-		t.Processes = append(t.Processes, ProcessUsage{Name: p.Name, CPUCores: cpu, RSS: trend.NewSeries(p.RSS)})
+		t.Processes = append(t.Processes, ProcessUsage{Name: p.Name, CPUCores: cpu, RSS: trend.NewSeries(p.RSS), PeakRSS: trend.Summarise(trend.Values(p.RSS)).Max})
 	}
 }

@@ -31,7 +31,7 @@ func processesTable(t *load.Trial) report.Table {
 	}
 	for _, p := range t.Processes {
 		rss := p.RSS
-		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), formatMegabytes(rss.Summary.Median), formatMegabytes(rss.Summary.Max),
+		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPUCores), formatMegabytes(rss.Summary.Median), formatMegabytes(p.PeakRSS),
 			fmt.Sprintf("%+.1f", rss.Regression.Slope*rss.Regression.SpanSeconds/1e6))
 	}
 	return table

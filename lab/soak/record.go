@@ -32,7 +32,7 @@ func buildRecord(f *findings, maxMemoryBytes float64) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),
 		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions. Beside it, a probe sends 100 operations/s "+
-			"to keys of its own, in an open loop. The probes of lag wait for version vectors, so the regions ship each entry at once. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
+			"to keys of its own, in an open loop. The probes of lag wait for version vectors, so the regions ship each entry at once. Lag and the rise of memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
 		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t), loadLatencyTable(f), periodsTable(f.Course)}, Charts: charts(t, f.Course), RawData: f,
 	}
 	r.Description += fmt.Sprintf(" wrk writes on up to %d connections to each region, with one request on each, so slow responses can lower its rate.", t.Load.Connections)
@@ -134,7 +134,7 @@ func assertMemoryBounded(r *report.Record, t *load.Trial, maxBytes float64) {
 			continue
 		}
 		regions++
-		most = max(most, p.RSS.Summary.Max)
+		most = max(most, p.PeakRSS)
 		if p.RSS.Summary.Count == 0 || p.RSS.Regression.TotalIncrease() > maxMemoryGrowth*p.RSS.Summary.Median {
 			rising = append(rising, p.Name)
 		}

@@ -27,8 +27,8 @@ func flawless() *load.Trial {
 			VisibilityLag: meter.Distribution{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
 		}},
 		Processes: []load.ProcessUsage{
-			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6, Max: 250e6}, Regression: flat}},
-			{Name: "postgres-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 900e6, Max: 900e6}}},
+			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6}, Regression: flat}, PeakRSS: 250e6},
+			{Name: "postgres-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 900e6}}, PeakRSS: 900e6},
 		},
 	}
 }
@@ -45,7 +45,7 @@ func TestClaims(t *testing.T) {
 		"writes are visible elsewhere within 1 s (p50) and 3 s (p99)": func(t *load.Trial) { t.Links[0].VisibilityLag.P99 = 3 * time.Second },
 		"all regions have all 2 s after the load":                     func(t *load.Trial) { t.DrainTime = -1 },
 		"the memory of no region rises by more than 5 %":              func(t *load.Trial) { t.Processes[0].RSS.Regression.Slope = 1e4 },
-		"a region takes at most 300 MB":                               func(t *load.Trial) { t.Processes[0].RSS.Summary.Max = 301e6 },
+		"a region takes at most 300 MB":                               func(t *load.Trial) { t.Processes[0].PeakRSS = 301e6 },
 	} {
 		found := flawless()
 		spoil(found)
