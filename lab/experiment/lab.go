@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/urfave/cli/v3"
@@ -32,7 +31,7 @@ type Lab struct {
 	out         io.Writer    // progress output; nil selects the command's writer
 	startedAt   time.Time
 	machine     gen.Machine
-	fdatasync   time.Duration
+	speed       report.MachineSpeed
 	commandLine string // command line that repeats this run
 }
 
@@ -52,32 +51,10 @@ func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 		return nil, errors.New("the commit is unknown, and a record needs it: build pangea in a checkout, with git")
 	}
 	var err error
-	if l.fdatasync, err = measureFdatasync(resolvePath(c, ".pangea")); err != nil {
-		return nil, fmt.Errorf("measure the disk's fdatasync time: %w", err)
+	if l.speed, err = measureMachineSpeed(resolvePath(c, ".pangea")); err != nil {
+		return nil, fmt.Errorf("measure the speed of the machine: %w", err)
 	}
 	return l, report.WriteIndex(outputDir(c))
-}
-
-// measureFdatasync returns the median time to overwrite 8 KB in dir durably, as Postgres does with a page of its WAL.
-// O_DSYNC has the effect of an fdatasync after each write, and is more portable.
-func measureFdatasync(dir string) (time.Duration, error) {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return 0, err
-	}
-	f, err := os.OpenFile(filepath.Join(dir, "fdatasync"), os.O_CREATE|os.O_WRONLY|syscall.O_DSYNC, 0o600)
-	if err != nil {
-		return 0, err
-	}
-	defer os.Remove(f.Name())
-	page, took := make([]byte, 8192), make([]time.Duration, 101)
-	for i := 0; i < len(took) && err == nil; i++ {
-		page[0]++
-		began := time.Now()
-		_, err = f.WriteAt(page, 0)
-		took[i] = time.Since(began)
-	}
-	slices.Sort(took)
-	return took[len(took)/2], errors.Join(err, f.Close())
 }
 
 // Open returns a Lab for a command that starts clusters but saves no result record. Progress is printed to out.
@@ -135,7 +112,7 @@ func (l *Lab) SaveRecord(r *report.Record) error {
 		r.Assertions[i].NotEvaluated = c.SpeedTarget && l.Bool("short")
 	}
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
-	r.Command, r.Seed, r.Machine, r.Fdatasync = l.commandLine, l.Seed(), l.machine, l.fdatasync
+	r.Command, r.Seed, r.Machine, r.MachineSpeed = l.commandLine, l.Seed(), l.machine, l.speed
 	r.Started, r.Elapsed = l.startedAt, time.Since(l.startedAt)
 	if r.Network.RTT == nil { // the experiment did not override the latencies
 		r.Network = report.NetworkOf(l.BaseTopology())

@@ -18,7 +18,8 @@ func buildRecord(rounds []trialsAtRisingRates, difference string) *report.Record
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
 		Description: fmt.Sprintf("wrk sends writes directly to the regions, at a rate that rises in steps of %v. Each of %d rounds ends "+
-			"with an unthrottled step. Each step is evaluated over its last two thirds, and starts when all regions have caught up.",
+			"with an unthrottled step. Each step is evaluated over its last two thirds, and starts when all regions have caught up. "+
+			"The probes of lag wait for version vectors, so the regions ship each entry at once.",
 			rounds[0][0].Load.Duration, len(rounds)),
 		Tables:  []report.Table{sustainedRatesTable(rounds, links), resultsByRateTable(trialsByRate, links)},
 		Charts:  charts(trialsByRate, links),

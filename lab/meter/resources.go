@@ -91,7 +91,7 @@ func (one *sample) addSizes(name string, metrics scrape.Metrics) {
 
 // sampleMachine adds the speed of the machine and the time that its processors did not work to the sample.
 func (one *sample) sampleMachine(ctx context.Context) error {
-	one.values[seriesKey{metric: metricReferenceSeconds}] = timeReferenceWork().Seconds()
+	one.values[seriesKey{metric: metricReferenceSeconds}] = TimeReferenceWork().Seconds()
 	times, err := processors.TimesWithContext(ctx, false)
 	for _, all := range times {
 		one.values[seriesKey{metric: metricIdleSeconds}] = all.Idle + all.Iowait
@@ -101,9 +101,9 @@ func (one *sample) sampleMachine(ctx context.Context) error {
 	return err
 }
 
-// timeReferenceWork times the sorting of a fixed permutation. That is much shorter than a time slice, so the median of
+// TimeReferenceWork times the sorting of a fixed permutation. That is much shorter than a time slice, so the median of
 // many calls shows the speed of a processor, and not the wait for one.
-func timeReferenceWork() time.Duration {
+func TimeReferenceWork() time.Duration {
 	numbers := rand.New(rand.NewPCG(1, 1)).Perm(2000)
 	began := time.Now()
 	slices.Sort(numbers)

@@ -36,3 +36,18 @@ func TestLedger_ShowsWhatIsBrokenOrMissing(t *testing.T) {
 		t.Errorf("want only the figure %q in\n%s", want, page)
 	}
 }
+
+// The soaks supply most of these writes, and write fewer on a slow machine.
+func TestCommittedRecords_HaveFiftyMillionWrites(t *testing.T) {
+	records, err := readRecords("../../docs/results")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var writes uint64
+	for _, r := range records {
+		writes += r.AcknowledgedWrites
+	}
+	if writes < 50e6 {
+		t.Errorf("the records have %d acknowledged writes, want at least 50 million", writes)
+	}
+}

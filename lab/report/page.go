@@ -72,10 +72,14 @@ func (r *Record) describeRunConditions() []string {
 	}
 }
 
-// describeMachine returns the hardware and, if the record has it, the disk's fdatasync time.
+// describeMachine returns the hardware, and the figures of its speed that the record has.
 func (r *Record) describeMachine() string {
-	if r.Fdatasync == 0 {
-		return r.Machine.DescribeHardware()
+	text := r.Machine.DescribeHardware()
+	if r.ReferenceWork > 0 {
+		text += fmt.Sprintf(", fixed computation %d µs, pipe round trip %d µs", r.ReferenceWork.Microseconds(), r.PipeRoundTrip.Microseconds())
 	}
-	return fmt.Sprintf("%s, fdatasync %.3f ms", r.Machine.DescribeHardware(), 1000*r.Fdatasync.Seconds())
+	if r.Fdatasync > 0 {
+		text += fmt.Sprintf(", fdatasync %.3f ms", 1000*r.Fdatasync.Seconds())
+	}
+	return text
 }

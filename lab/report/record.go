@@ -20,8 +20,8 @@ type Record struct {
 	Started     time.Time     `json:"started"`
 	Elapsed     time.Duration `json:"elapsed_ns"`
 	Machine     gen.Machine   `json:"machine"`
-	Fdatasync   time.Duration `json:"fdatasync_ns,omitempty"` // median on the databases' disk; 0 if it was not measured
 	Network     Network       `json:"network"`
+	MachineSpeed
 
 	// AcknowledgedWrites is the number of individual writes that Pangea acknowledged during the run.
 	AcknowledgedWrites uint64 `json:"writes"`
@@ -32,6 +32,13 @@ type Record struct {
 
 	// RawData holds the experiment's raw data, which is written only to figures/NAME.json.
 	RawData any `json:"figures,omitempty"`
+}
+
+// MachineSpeed holds median times of the machine just before a run. A time that was not measured is 0.
+type MachineSpeed struct {
+	ReferenceWork time.Duration `json:"reference_work_ns,omitempty"`  // of a fixed computation
+	PipeRoundTrip time.Duration `json:"pipe_round_trip_ns,omitempty"` // between two processes
+	Fdatasync     time.Duration `json:"fdatasync_ns,omitempty"`       // on the databases' disk
 }
 
 // Network is the latency matrix that was simulated during a run.

@@ -204,10 +204,14 @@ func wellFormed(t *testing.T, text string) {
 	}
 }
 
-func TestRecord_ShowsFdatasyncIfMeasured(t *testing.T) {
-	for took, want := range map[time.Duration]string{0: "linux/amd64, go1.26", 250 * time.Microsecond: "linux/amd64, fdatasync 0.250 ms, go1.26"} {
+func TestRecord_ShowsTheMachineSpeedIfMeasured(t *testing.T) {
+	for speed, want := range map[MachineSpeed]string{
+		{}:                                  "linux/amd64, go1.26",
+		{Fdatasync: 250 * time.Microsecond}: "linux/amd64, fdatasync 0.250 ms, go1.26",
+		{160e3, 37e3, 250e3}:                "linux/amd64, fixed computation 160 µs, pipe round trip 37 µs, fdatasync 0.250 ms, go1.26",
+	} {
 		r := record("soak", 1)
-		r.Fdatasync = took
+		r.MachineSpeed = speed
 		if page := string(r.renderMarkdown()); !strings.Contains(page, want) {
 			t.Errorf("%q is missing from\n%s", want, page)
 		}
