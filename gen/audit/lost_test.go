@@ -2,6 +2,7 @@ package audit
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -50,5 +51,21 @@ func TestCheck_InfersNoDiskLossWhileEarlierCountsRemain(t *testing.T) {
 	})
 	if written := j.ops[0].servingLogHead.origin; written.Epoch != 3 || len(j.lastSurvivingSeqs) > 0 {
 		t.Errorf("after a write to %v, the logs %v count as lost", written, j.lastSurvivingSeqs)
+	}
+}
+
+// A decrement that was lost with disks may count or not, which would hide a planted increment.
+func TestPlantedFaults_AvoidRecordsWithLostWrites(t *testing.T) {
+	sc, err := parseTestCases(`ann us counter incr {"by":1} -> us=1
+ann us counter decr {"by":10} -> us=2
+end counter -> {"value":1}`)[0].build()
+	if err != nil {
+		t.Fatal(err)
+	}
+	sc.state.Vector, sc.state.Epochs, sc.state.Ledgers = crdt.Vector{{Region: "us", Epoch: 1}: 1}, map[string]uint32{"us": 2}, nil
+	sc.state.Vector[crdt.Origin{Region: "us", Epoch: 2}] = 1
+	sc.state.LogMayBeTruncated = func(crdt.Origin) bool { return true }
+	if err := CheckDetectsPlantedFaults(&sc.history, &sc.state); err == nil || !strings.Contains(err.Error(), "no key is fit") {
+		t.Errorf("got %v, want that the only counter is unsuitable", err)
 	}
 }

@@ -49,18 +49,21 @@ func CheckDetectsPlantedFaults(h *history.History, s *FinalState) error {
 }
 
 // checkDetected plants the fault in the first suitable record, and returns an error if the checker misses it. A record
-// is suitable if it has no violation, no deletion and no write of unknown outcome.
+// is suitable if it has no violation and no deletion, and if each of its writes certainly counts.
 func (p plantedFault) checkDetected(writes map[valueID][]history.Record, s *FinalState) error {
 	for i := range s.FinalReads {
 		shown := &s.FinalReads[i]
 		records := writes[valueID{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.ServedBy) })
-		unknown := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unknown })
 		deletable := slices.ContainsFunc(records, deletesOrExpires)
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unknown || deletable || p.requestBody(&shown.body) == "" || hasViolation(records, s) {
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || deletable || p.requestBody(&shown.body) == "" {
 			continue
 		}
-		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !hasViolation(append(records, planted), s) {
+		if violated, uncertain := checkRecord(records, s); violated || uncertain {
+			continue
+		}
+		planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone())
+		if violated, _ := checkRecord(append(records, planted), s); !violated {
 			return fmt.Errorf("%s was planted in %v %s, and not found", p.description, p.class, shown.Key)
 		}
 		return nil
@@ -83,16 +86,20 @@ func (p plantedFault) asRecord(template history.Record, finalRead *FinalRead, se
 	return template
 }
 
-// hasViolation reports whether the final state is inconsistent with the given history records, which must all be writes
-// to one key.
-func hasViolation(records []history.Record, s *FinalState) bool {
+// checkRecord reports whether the final state is inconsistent with the given history records, which must all be writes
+// to one key. It also reports whether any of them may or may not count, because its outcome is unknown, or because it
+// follows the end of a log that was lost with disks.
+func checkRecord(records []history.Record, s *FinalState) (violated, uncertain bool) {
 	of := *s
 	of.FinalReads = slices.DeleteFunc(slices.Clone(s.FinalReads), func(a FinalRead) bool { return a.Class != records[0].Class || a.Key != records[0].Key })
 	j, err := newChecker(&history.History{Records: records}, &of)
 	if err != nil {
-		return true
+		return true, false
 	}
 	j.checkFinalState()
 	j.checkHandles()
-	return j.buildReport().NumViolations() > 0
+	return j.buildReport().NumViolations() > 0, slices.ContainsFunc(j.ops, func(o *operation) bool {
+		end, truncated := j.lastSurvivingSeqs[o.servingLogHead.origin]
+		return o.Outcome == measure.Unknown || truncated && o.servingLogHead.seq > end
+	})
 }
