@@ -27,6 +27,9 @@ func TestReplay_AfterAnErasure(t *testing.T) {
 			w.OK(t, "us", "POST", "/counter/b/incr", "", "Idempotency-Key", "k")
 			path := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
 			waitErasure(t, w, "us", path, "stage", "aging")
+			// The backup must contain the entry with which eu finishes the stage. Later writes of us depend on that entry,
+			// and cannot be applied without it.
+			waitErasure(t, w, "us", path, "waits_for", "[us]")
 			regiontest.Eventually(t, regiontest.Timeout, func() string {
 				if w.QueryInt(t, "us", "select count(*) from entry") > 0 {
 					return "us keeps entries"
